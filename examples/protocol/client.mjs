@@ -1,13 +1,15 @@
 /**
- * A client for documents of type "text", implemented from docs/protocol/sync.md and docs/protocol/format.md without any
- * code of Joinery, as a model for clients in other languages. It can edit offline, resumes after an interruption, and
- * loses no edits.
+ * A client for documents of type "text", implemented from docs/protocol (sync, parking, format and format-2) without
+ * any code of Joinery, as a model for clients in other languages. It can edit offline, resumes after an interruption,
+ * and loses no edits.
  */
 import { randomBytes } from 'node:crypto'
 import { WebSocket } from 'ws'
 import { decode, encode, from } from './lib/frames.mjs'
 import { bundleOf, Replica } from './lib/replica.mjs'
 
+const VERSION = 11
+const OWNER = 4
 const WINDOW_BYTES = 1_048_576
 const ALPHABET = '-0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz'
 
@@ -42,6 +44,9 @@ export class TextClient {
   #takenBytes = 0
   #creditedBytes = 0
   #isSynced = false
+  #isParked = false
+  /** Whether the last known role is that of an owner. */
+  #owns = true
   #waiting = []
 
   /** `url` is the address of the server, with `ws:`; `document` is the id of the document. */
@@ -69,15 +74,18 @@ export class TextClient {
   }
 
   connect() {
-    const { url, tenant, node, credential } = this.#options
-    const socket = new WebSocket(`${url}/v1/sync`, { perMessageDeflate: false })
+    const socket = new WebSocket(`${this.#options.url}/v1/sync`, { perMessageDeflate: false })
     this.#socket = socket
     socket.on('message', (bytes) => this.#socket === socket && this.#take(new Uint8Array(bytes)))
     socket.on('error', () => {})
-    socket.on('open', () => {
-      const magic = new TextEncoder().encode('JNRY')
-      this.#send('hello', { magic, min: 3, max: 3, features: 0, tenant, node, credential, agent: 'from-the-pages/1' })
-    })
+    socket.on('open', () => this.#hello())
+  }
+
+  #hello() {
+    const { tenant, node, credential } = this.#options
+    const versions = { magic: new TextEncoder().encode('JNRY'), min: VERSION, max: VERSION }
+    this.#isParked = false
+    this.#send('hello', { ...versions, features: 0, tenant, node, credential, agent: 'from-the-pages/1' })
   }
 
   /** Drops the connection, like a broken network. */
@@ -86,6 +94,7 @@ export class TextClient {
     this.#socket = undefined
     this.#document = undefined
     this.#isSynced = false
+    this.#isParked = false
   }
 
   /** Resolves when a condition is true. It is checked after every frame and edit. */
@@ -106,15 +115,16 @@ export class TextClient {
   }
 
   insert(index, text) {
-    this.#changed(this.#replica.insert(this.#actor, index, text, this.#options.nowMicros()))
+    this.#changed(this.#replica.edit(this.#actor, { index, text }, this.#options.nowMicros()))
   }
 
   delete(index, count) {
-    this.#changed(this.#replica.delete(this.#actor, index, count, this.#options.nowMicros()))
+    this.#changed(this.#replica.edit(this.#actor, { index, count }, this.#options.nowMicros()))
   }
 
   #changed(change) {
     this.#unsent.push(change)
+    this.on_wake()
     this.#flush()
     this.#checkWaiting()
   }
@@ -156,6 +166,21 @@ export class TextClient {
     this.#send('pong', { nonce })
   }
 
+  /** The server has ended the session, and kept the socket. */
+  on_park() {
+    this.#isParked = true
+    this.#document = undefined
+    if (this.#unsent.length > 0) this.#hello()
+  }
+
+  on_wake() {
+    if (this.#isParked) this.#hello()
+  }
+
+  on_access({ role }) {
+    this.#owns = role === OWNER
+  }
+
   on_welcome({ storeId }) {
     this.#storeId = storeId
     // A position is only valid for the store that issued it.
@@ -173,18 +198,21 @@ export class TextClient {
       from: this.#from(),
       resume: 0,
       deflates: 0,
+      shortens: 0,
     })
   }
 
   #from() {
     const { incarnation, version } = this.#replica
-    if (this.#position !== undefined) return from.position(this.#position)
     if (version.size === 0) return from.nothing()
     const entries = new Map([...version].map(([actor, { counter }]) => [actor, counter]))
     // Excludes the changes that were not sent yet.
     const [unsent] = this.#unsent
     if (unsent !== undefined) entries.set(this.#actor, unsent.first - 1)
-    return from.vector({ incarnation, entries: [...entries].filter(([, counter]) => counter > 0) })
+    const stored = [...entries].filter(([, counter]) => counter > 0)
+    return this.#position
+      ? from.position(this.#position, stored)
+      : from.vector({ incarnation, owns: this.#owns }, stored)
   }
 
   on_subscribed({ handle, incarnation, version, known, window }) {
@@ -220,7 +248,7 @@ export class TextClient {
   }
 
   on_update({ version, payload }, bytes) {
-    this.#replica.apply(payload)
+    this.#apply(payload)
     this.#reached(version)
     this.#took(bytes)
   }
@@ -229,10 +257,16 @@ export class TextClient {
     if (offset === 0) this.#chunks = []
     this.#chunks.push(payload)
     if (offset + payload.length === total) {
-      this.#replica.apply(Buffer.concat(this.#chunks.splice(0)))
+      this.#apply(Buffer.concat(this.#chunks.splice(0)))
       this.#reached(version)
     }
     this.#took(bytes)
+  }
+
+  /** A snapshot replaces the replica, and may lack the unsent changes. */
+  #apply(payload) {
+    this.#replica.apply(payload)
+    this.#replica.apply(bundleOf(this.#unsent))
   }
 
   on_synced({ version }) {

@@ -11,11 +11,11 @@ import {
   text,
 } from '../../../packages/core/dist/index.js'
 import { newActor } from '../../../packages/core/dist/system.js'
-import { decodeServerFrame, encodeFrame, kinds, protocolVersions } from '../../../packages/sync/dist/index.js'
+import { decodeServerFrame, encodeFrame, kinds, protocolVersion } from '../../../packages/sync/dist/index.js'
 import { Connection } from './connection.mjs'
 
 const schema = defineSchema({ values: orMap(), body: text() })
-const VERSIONS = [protocolVersions.shortening, Math.max(...Object.values(protocolVersions))]
+const VERSIONS = [protocolVersion, protocolVersion]
 const WINDOW_BYTES = 2_097_152
 const REFUSALS = new Set([kinds.refused, kinds.closed, kinds.goodbye])
 

@@ -23,7 +23,7 @@ const sent = {
   ],
   subscribe: [
     0x02,
-    'request varint, id text, type text, actor text, window varint, from rest, resume byte, deflates byte',
+    'request varint, id text, type text, actor text, window varint, from rest, resume byte, deflates byte, shortens byte',
   ],
   changes: [0x03, 'handle varint, batch varint, flags varint, payload rest'],
   unsubscribe: [0x05, 'handle varint'],
@@ -38,7 +38,7 @@ const received = {
   pong: [0x08, 'nonce varint'],
   welcome: [
     0x41,
-    'version varint, features varint, storeId text, session text, serverMicros varint, frameBytesMax varint, heartbeatMs varint',
+    'version varint, storeId text, session text, serverMicros varint, frameBytesMax varint, heartbeatMs varint, subject text',
   ],
   subscribed: [
     0x42,
@@ -55,9 +55,14 @@ const received = {
   peers: [0x48, 'handle varint, peers rest'],
   closed: [0x49, 'handle varint, code text, message text'],
   goodbye: [0x4a, 'code text, message text, retryAfterMs varint, windowMs varint'],
+  access: [0x4b, 'handle varint, role byte, fields rest'],
+  authors: [0x4d, 'handle varint, authors rest'],
+  event: [0x4e, 'handle varint, event rest'],
+  park: [0x51, ''],
+  wake: [0x52, ''],
 }
 
-const membersOf = (table) => table.split(', ').map((member) => member.split(' '))
+const membersOf = (table) => (table ? table.split(', ') : []).map((member) => member.split(' '))
 
 export function encode(kind, frame) {
   const [number, members] = sent[kind]
@@ -80,11 +85,14 @@ function unknown(number) {
 /** The data that a client already has, for `subscribe`. */
 export const from = {
   nothing: () => new Writer().byte(0).finish(),
-  position: ({ storeId, incarnation, version }) =>
-    new Writer().byte(1).string(storeId).string(incarnation).varint(version).finish(),
-  vector: ({ incarnation, entries }) => {
-    const to = new Writer().byte(2).string(incarnation).varint(entries.length)
-    for (const [actor, counter] of entries) to.string(actor).varint(counter)
-    return to.finish()
-  },
+  position: ({ storeId, incarnation, version }, entries) =>
+    withEntries(new Writer().byte(3).string(storeId).string(incarnation).varint(version), entries).finish(),
+  vector: ({ incarnation, owns }, entries) =>
+    withEntries(new Writer().byte(2).string(incarnation), entries).byte(Number(owns)).finish(),
+}
+
+function withEntries(to, entries) {
+  to.varint(entries.length)
+  for (const [actor, counter] of entries) to.string(actor).varint(counter)
+  return to
 }

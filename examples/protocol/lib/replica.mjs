@@ -1,10 +1,12 @@
-/** One replica of a text document: docs/protocol/format.md, section 4. */
+/** One replica of a text document: docs/protocol/format.md, section 4, and docs/protocol/format-2.md. */
 import { murmur3, Reader, Writer } from './bytes.mjs'
 import { compareActors, Sequence } from './sequence.mjs'
-import { applyBody, deletion, insertion } from './text-body.mjs'
+import { applyBody, bodyOf } from './text-body.mjs'
 
-const CHANGE = 0x13
-const SNAPSHOT = 0x14
+/** The first bytes in format 2. Seeds and stored documents may have format 1, which is the same without rows. */
+const CHANGE = 0x23
+const CHANGES = [CHANGE, 0x13]
+const SNAPSHOTS = [0x24, 0x14]
 const BUNDLE = 0x15
 /** A document of type "text" has one root field of this name, of type Text. */
 const FIELD = 'value'
@@ -39,14 +41,14 @@ export class Replica {
   apply(payload) {
     const reader = new Reader(payload)
     const kind = reader.byte()
-    if (kind === SNAPSHOT) this.#load(reader)
+    if (SNAPSHOTS.includes(kind)) this.#load(reader)
     else if (kind === BUNDLE) for (const change of reader.many(() => reader.block())) this.#applyChange(change)
     else throw new Error(`unknown payload ${kind}`)
   }
 
   #applyChange(bytes) {
     const reader = new Reader(bytes)
-    if (reader.byte() !== CHANGE) throw new Error('not a change')
+    if (!CHANGES.includes(reader.byte())) throw new Error('not a change')
     const flags = reader.varint()
     if (flags >= 256) throw new Error('the change uses an unknown feature')
     const incarnation = reader.string()
@@ -83,7 +85,7 @@ export class Replica {
     this.#heads.add(actor)
   }
 
-  /** Replaces everything by a snapshot. The server sends one only if this client has no data yet. */
+  /** Replaces everything by a snapshot. Changes that the server lacks have to be applied again. */
   #load(reader) {
     reader.varint()
     const check = reader.uint32()
@@ -99,26 +101,20 @@ export class Replica {
     this.#applyRoot(inside, { actors, isState: true })
   }
 
-  insert(actor, index, text, nowMicros) {
-    return this.#change(actor, { length: text.length, nowMicros }, (first, indexOf) =>
-      insertion({ text, first, ...this.#sequence.placeAt(index) }, indexOf),
+  /** Encodes an edit, `{ index, text }` or `{ index, count }`, and applies it in the same way as those of others. */
+  edit(actor, edit, nowMicros) {
+    const plan = this.#sequence.plan(actor, edit)
+    // A deletion may create no ids, but every change has at least one dot.
+    const length = Math.max(
+      1,
+      plan.runs.reduce((sum, { size }) => sum + size, 0),
     )
-  }
-
-  /** A deletion creates no ids, but every change has at least one dot. */
-  delete(actor, index, count, nowMicros) {
-    const ids = this.#sequence.visible().slice(index, index + count)
-    return this.#change(actor, { length: 1, nowMicros }, (_, indexOf) => deletion(ids, indexOf))
-  }
-
-  /** Encodes a change and applies it in the same way as the changes of others. */
-  #change(actor, { length, nowMicros }, bodyOf) {
     if (this.incarnation === '') this.incarnation = this.#newIncarnation()
     const { counter = 0, check = 0 } = this.version.get(actor) ?? {}
     const deps = [...this.#heads].filter((head) => head !== actor).sort(compareActors)
     const actors = [actor, ...deps]
     const indexOf = (name) => (actors.includes(name) ? actors.indexOf(name) : actors.push(name) - 1)
-    const body = bodyOf(counter + 1, indexOf)
+    const body = bodyOf(plan, { author: actor, first: counter + 1, indexOf })
     // The time is later than that of every known change.
     const time = Math.max(nowMicros, this.#timeMicros + 1)
     const change = new Writer().byte(CHANGE).varint(0).string(this.incarnation).varint(actors.length)

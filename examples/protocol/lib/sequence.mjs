@@ -1,4 +1,6 @@
 /** The ids of a text as a tree, and their order: docs/protocol/format.md, section 3, "runs", "Order" and "sequence". */
+import { hasOddCount } from './rows.mjs'
+import { childrenToAdd, separatorsIn, shownSeparators } from './separators.mjs'
 
 const LEFT = 0
 const RIGHT = 1
@@ -12,6 +14,9 @@ export function compareActors(a, b) {
 }
 
 const compareIds = (a, b) => compareActors(a.actor, b.actor) || a.counter - b.counter
+
+/** A purged id has no unit. Separators have a rule of their own. */
+const isVisible = ({ unit, mark }) => unit !== undefined && !(mark && hasOddCount(mark))
 
 export class Sequence {
   #root = { children: [[], []] }
@@ -42,8 +47,31 @@ export class Sequence {
     return found
   }
 
-  delete(id) {
-    this.#find(id).unit = undefined
+  purge(name) {
+    Object.assign(this.#find(name), { unit: undefined, mark: undefined })
+  }
+
+  /** Merges a row of a change. */
+  mark({ actor, first, count, mark, content }) {
+    for (let i = 0; i < count; i += 1) {
+      const id = this.#ids.get(nameOf({ actor, counter: first + i }))
+      if (id?.unit === undefined) continue
+      const counts = new Map(id.mark?.counts)
+      for (const [by, number] of mark.counts) counts.set(by, Math.max(number, counts.get(by) ?? 0))
+      Object.assign(id, { unit: content?.[i] ?? id.unit, mark: { counts } })
+    }
+  }
+
+  /** Takes a row of a state. It may span ids that it does not mark, and lacks the content that is not kept. */
+  load({ actor, first, count, mark, content }) {
+    for (let i = 0; i < count; i += 1) {
+      const id = this.#ids.get(nameOf({ actor, counter: first + i }))
+      if (id === undefined) continue
+      const isHidden = id.unit === undefined
+      if (mark.counts.size > 0 && isHidden === hasOddCount(mark)) {
+        Object.assign(id, { unit: content?.[i] ?? id.unit ?? '', mark })
+      }
+    }
   }
 
   /** All ids in the order of the document: left children, the id, right children. */
@@ -62,23 +90,42 @@ export class Sequence {
     return order
   }
 
-  visible() {
-    return this.inOrder().filter(({ unit }) => unit !== undefined)
+  #view() {
+    const order = this.inOrder()
+    const separators = separatorsIn(order)
+    const shown = shownSeparators(order, separators, isVisible)
+    const visible = order.filter((id) => (separators.has(id) ? shown.has(id) : isVisible(id)))
+    return { order, separators, shown, visible }
   }
 
-  /** The parent and side for an insertion at an index. */
-  placeAt(index) {
-    const order = this.inOrder()
-    const before = index === 0 ? undefined : order.filter(({ unit }) => unit !== undefined)[index - 1]
-    const right = (before ?? this.#root).children[RIGHT]
-    if (right.length === 0) return { parent: before, side: RIGHT }
-    return { parent: order[before === undefined ? 0 : order.indexOf(before) + 1], side: LEFT }
+  /** Plans an edit that inserts `text` or deletes `count` units: returns its runs of new ids, and the ids to mark. */
+  plan(author, { index, text = '', count = 0 }) {
+    const { order, separators, shown, visible } = this.#view()
+    const deleted = new Set(visible.slice(index, index + count))
+    const before = visible[index - 1]
+    const at = order.indexOf(before) + 1
+    const isRightFree = (before ?? this.#root).children[RIGHT].length === 0
+    const place = isRightFree ? { parent: before, side: RIGHT } : { parent: order[at], side: LEFT }
+    const edited = [...order.slice(0, at), ...text.split('').map((unit) => ({ unit })), ...order.slice(at)]
+    const parents = childrenToAdd(
+      { author, separators, shown, deleted },
+      edited,
+      (id) => isVisible(id) && !deleted.has(id),
+    )
+    // The inserted text may itself be a left child of a separator.
+    const own = text !== '' && place.side === LEFT ? parents.indexOf(place.parent) : -1
+    if (own >= 0) parents.splice(own, 1)
+    const runs = parents.map((parent) => ({ size: 1, parent, side: LEFT }))
+    if (text !== '') runs.unshift({ size: text.length, ...place })
+    return { text, runs, marked: [...deleted].filter((id) => !separators.has(id)) }
   }
 
   toString() {
-    return this.visible()
-      .map(({ unit }) => unit)
+    const { visible, separators } = this.#view()
+    return visible
+      .map((id) => (separators.has(id) ? ' ' : id.unit))
       .join('')
+      .toWellFormed()
   }
 }
 

@@ -1,7 +1,9 @@
 /**
- * The encoding of a text in changes and snapshots: docs/protocol/format.md, section 3, "runs", "sequence" and "Text".
+ * The encoding of a text in changes and snapshots: docs/protocol/format.md, section 3, "runs", "sequence" and "Text",
+ * and the rows of docs/protocol/format-2.md.
  */
 import { Writer } from './bytes.mjs'
+import { readRows, writeRows } from './rows.mjs'
 
 /** Decodes WTF-8 into UTF-16 units. An edit may have left half of a surrogate pair, which UTF-8 cannot represent. */
 function units(bytes) {
@@ -16,6 +18,17 @@ function units(bytes) {
     at += size
   }
   return found
+}
+
+/** Encodes UTF-16 units as WTF-8. */
+function bytesOf(text) {
+  return Uint8Array.from(
+    [...text].flatMap((character) => {
+      if (character.isWellFormed()) return [...Buffer.from(character)]
+      const unit = character.charCodeAt(0)
+      return [0xe0 | (unit >> 12), 0x80 | ((unit >> 6) & 63), 0x80 | (unit & 63)]
+    }),
+  )
 }
 
 /** Reads runs of ids; `ids` tells for each id whether it is visible. */
@@ -64,36 +77,45 @@ export function applyBody(reader, { actors, sequence, isState }) {
     ...run,
     ids: run.ids.map((isVisible) => (isVisible ? (isState ? '' : unit.next().value) : undefined)),
   }))
-  sequence.add(filled)
-  if (isState) for (const id of sequence.visible()) id.unit = unit.next().value
-  for (const [actor, counter, count] of reader.many(() => [reader.varint(), reader.varint(), reader.varint()])) {
-    for (let i = 0; i < count; i += 1) sequence.delete({ actor: actors[actor], counter: counter + i })
-  }
+  const purged = reader.many(() => [reader.varint(), reader.varint(), reader.varint()])
   if (reader.varint() !== 0) throw new Error('waiting ids, which only occur without a server')
-}
-
-/** The body of an insertion: one run of the author, whose first id is `first`. */
-export function insertion({ text, first, parent, side }, indexOf) {
-  const body = new Writer().varint(text.length + 1).string(text)
-  // One group, which belongs to the author, with one run.
-  body.varint(1).varint(0).varint(1)
-  body.varint(first - 1).varint(text.length - 1)
-  if (parent === undefined) body.varint(side)
-  else if (indexOf(parent.actor) === 0) body.varint(4 * (first - parent.counter) + side)
-  else body.varint(4 * indexOf(parent.actor) + 2 + side).varint(parent.counter)
-  // All ids are visible, none is deleted, none is waiting.
-  return body.varint(0).varint(0).varint(0).finish()
-}
-
-/** The body of a deletion. */
-export function deletion(ids, indexOf) {
-  const stretches = []
-  for (const { actor, counter } of ids) {
-    const last = stretches.at(-1)
-    if (last?.actor === actor && last.counter + last.count === counter) last.count += 1
-    else stretches.push({ actor, counter, count: 1 })
+  const rows = readRows(reader, { actors, isState, readText: () => units(reader.block()) })
+  if (!isState) for (const row of rows) sequence.mark(row)
+  sequence.add(filled)
+  if (isState) {
+    for (const id of sequence.inOrder()) if (id.unit !== undefined) id.unit = unit.next().value
+    for (const row of rows) sequence.load(row)
   }
-  const body = new Writer().varint(0).varint(stretches.length)
-  for (const { actor, counter, count } of stretches) body.varint(indexOf(actor)).varint(counter).varint(count)
-  return body.varint(0).finish()
+  for (const [actor, counter, count] of purged) {
+    for (let i = 0; i < count; i += 1) sequence.purge({ actor: actors[actor], counter: counter + i })
+  }
+}
+
+/** The body of a planned edit, whose new ids begin with `first`. Only those of the text are visible. */
+export function bodyOf({ text, runs, marked }, { author, first, indexOf }) {
+  const body = new Writer()
+  const writeText = (content) => body.block(bytesOf(content))
+  if (runs.length === 0) body.varint(0)
+  else {
+    body.varint(text.length + 1)
+    writeText(text)
+    // One group, which belongs to the author.
+    body.varint(1).varint(0).varint(runs.length)
+    for (const i of runs.keys()) body.varint(i === 0 ? first - 1 : 0)
+    for (const { size } of runs) body.varint(size - 1)
+    let next = first
+    for (const { size, parent, side } of runs) {
+      if (parent === undefined) body.varint(side)
+      else if (parent.actor === author) body.varint(4 * (next - parent.counter) + side)
+      else body.varint(4 * indexOf(parent.actor) + 2 + side).varint(parent.counter)
+      next += size
+    }
+    const hidden = next - first - text.length
+    if (hidden === 0) body.varint(0)
+    else body.varint(2).varint(text.length).varint(hidden)
+  }
+  // No id is purged, and none is waiting.
+  body.varint(0).varint(0)
+  writeRows(body, marked, { author, indexOf, writeText })
+  return body.finish()
 }

@@ -41,7 +41,7 @@ test('the documented session matches a real one', async () => {
   say(
     'The phone loses its connection, and the laptop appends "!". The phone reconnects with the position of its last update or synced:',
   )
-  lines.push('# from is 01, the store id, the incarnation "life-1", version 2.')
+  lines.push('# from is 03, the store id, the incarnation "life-1", version 2, and its version vector.')
   phone.cut()
   laptop.insert(10, '!')
   await laptop.saved()

@@ -41,10 +41,6 @@ const table = {
   CLIENT_DOCUMENT_OPEN: 'The document is open, here or in another tab: close it first.',
   CLIENT_UNSENT: 'The server lacks some edits: await `saved()` first, or pass `unsent: "drop"` to `forget`.',
   CLIENT_UNAUTHENTICATED: 'The server refused the key: pass a valid one, or a function if it expires.',
-} as const
-
-/** Codes added in later releases. They are omitted from `ClientErrorCode` so exhaustive switches keep compiling. */
-const newer = {
   CLIENT_READ_ONLY: 'You may not change this document: see `doc.access`.',
   CLIENT_QUOTA_EXCEEDED:
     'The tenant has reached a quota, or the server is full: edits are kept and sent once there is room.',
@@ -80,7 +76,7 @@ export class ClientError extends Error {
 
 /** Returns the advice for every error code. */
 export function clientErrorTable(): Readonly<Record<ClientErrorCode, string>> {
-  return { ...table, ...newer }
+  return table
 }
 
 /** Throws a `ClientError`. */
@@ -90,12 +86,12 @@ export function refuse(code: ClientErrorCode, message: string): never {
 
 /** Throws `CLIENT_READ_ONLY`. */
 export function refuseReadOnly(reason: string): never {
-  throw new ClientError('CLIENT_READ_ONLY' as ClientErrorCode, reason)
+  throw new ClientError('CLIENT_READ_ONLY', reason)
 }
 
 /** Creates the `CLIENT_QUOTA_EXCEEDED` error, which reports that edits are on hold. */
 export function quotaError(message: string): ClientError {
-  return new ClientError('CLIENT_QUOTA_EXCEEDED' as ClientErrorCode, message)
+  return new ClientError('CLIENT_QUOTA_EXCEEDED', message)
 }
 
 /** Whether an error is `CLIENT_READ_ONLY`, which `doc.change()` throws for a read-only document. */

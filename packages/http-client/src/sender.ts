@@ -176,7 +176,7 @@ interface Refused {
 }
 
 async function refused({ outbox, transport }: SenderOptions, { seal, problem, isFirst }: Refused): Promise<void> {
-  if (leaveBranch(outbox, seal, problem, isFirst)) return
+  if (leaveBranch(outbox, seal, problem)) return
   if (RESETS.has(problem.code)) {
     const [entry] = sealedEntries(outbox, seal)
     const reset = entry?.kind === 'ops' ? readReset({ ...problem }, entry.type) : undefined

@@ -30,7 +30,7 @@ export interface SessionDocuments {
   /** The total size of presence data across all documents. */
   readonly presenceBytes: number
   /** Opens a document for a session. Throws `SessionRefusal`. */
-  open(caller: Caller, request: Pick<Subscribe, 'id' | 'type' | 'actor' | 'from' | 'deflates'>): Promise<Opened>
+  open(caller: Caller, request: Pick<Subscribe, 'id' | 'type' | 'actor' | 'from'>): Promise<Opened>
   /** Returns a refusal unless the policy lets the caller subscribe to a document. */
   refusal(caller: Caller, id: string, door: PolicyDoor): Promise<SessionRefusal | undefined>
 }

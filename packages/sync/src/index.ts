@@ -120,10 +120,9 @@ export type {
   Subscribe,
   Welcome,
 } from './session/wire/frames.ts'
-export { features, kinds } from './session/wire/frames.ts'
+export { features, kinds, protocolVersion } from './session/wire/frames.ts'
 export { credentialBytesMax, type SessionLimits, sessionLimits, textBytesMax } from './session/wire/limits.ts'
 export type { Link, LinkClose, Scheduler } from './session/wire/link.ts'
-export { quotaExceeded, type RefusalCode, refusalCodes, SessionRefusal } from './session/wire/refusal.ts'
+export { type RefusalCode, refusalCodes, SessionRefusal } from './session/wire/refusal.ts'
 export type { AccessState } from './session/wire/roles.ts'
 export { everythingAllowed, includesRole, type Role, roles, strongestRole } from './session/wire/roles.ts'
-export { protocolVersions } from './session/wire/versions.ts'

@@ -1,7 +1,6 @@
 /** Internal exports for the other Joinery packages. Not part of the public API. */
 
 // Exported first, because this order of modules compresses better in a bundle.
-export { readClientFrame } from './session/wire/frame-codec.ts'
 
 // The remaining exports are in alphabetical order.
 
@@ -43,4 +42,3 @@ export type {
   SignallingMessage,
   SignallingRequest,
 } from './session/wire/signalling.ts'
-export { supports } from './session/wire/versions.ts'

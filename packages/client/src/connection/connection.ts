@@ -2,7 +2,7 @@
 import { encodeUtf8 } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
-import { credentialBytesMax, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
+import { credentialBytesMax, type Scheduler, type SyncSession } from '@joinery/sync'
 import { connectWebSocket, type OpenWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
 import { hookOf } from '../common/features.ts'
 import type { LiveLimits } from '../common/limits.ts'
@@ -88,20 +88,14 @@ export class Connection {
 
   /** Returns an error that explains why the connection failed. */
   #failure(): ClientError {
-    const { session, url, key } = this.#options
+    const { session, url } = this.#options
     const { code, message } = session.goodbye ?? {}
     const cause = this.#cause
     this.#cause = undefined
-    const bytes = bytesOf(key())
-    if (code === 'unsupported_version' && bytes > textBytesMax) {
-      const limit = bytes > credentialBytesMax ? credentialBytesMax : textBytesMax
-      const advice = `update it, or use tokens of at most ${limit} bytes`
-      return new ClientError('CLIENT_UNAUTHENTICATED', `the server is too old for a token of ${bytes} bytes: ${advice}`)
-    }
     return new ClientError(
       code === 'unauthenticated'
         ? 'CLIENT_UNAUTHENTICATED'
-        : code === 'permission_denied'
+        : code === 'permission_denied' || code === 'unsupported_version'
           ? 'CLIENT_REFUSED'
           : 'CLIENT_OFFLINE',
       message ?? `no sync server responds at ${url}${reasonOf(cause)}`,
@@ -156,13 +150,12 @@ export class Connection {
   }
 
   #setKey(key: string): void {
-    const { session, onKey } = this.#options
     this.#isSignedOut = !key && typeof this.#options.auth === 'function'
     // Some authentication libraries return null while nobody is signed in.
     if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
-    const limit = session.credentialBytesMax
-    if (bytesOf(key) > limit) throw new RangeError(`expected at most ${limit} bytes, got ${bytesOf(key)}`)
-    onKey(key)
+    const bytes = bytesOf(key)
+    if (bytes > credentialBytesMax) throw new RangeError(`expected at most ${credentialBytesMax} bytes, got ${bytes}`)
+    this.#options.onKey(key)
   }
 
   async #connect(): Promise<void> {

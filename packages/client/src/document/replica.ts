@@ -3,7 +3,7 @@
 import type { ChangeNote, FieldSpecs, Seed } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
-import { type AccessState, quotaExceeded, type SessionRefusal } from '@joinery/sync'
+import type { AccessState, SessionRefusal } from '@joinery/sync'
 import { builtIn, hookOf } from '../common/features.ts'
 import { closedError, refusedError } from '../common/refused-error.ts'
 import { mayWrite } from '../local/may-write.ts'
@@ -59,7 +59,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       },
       onHeld: (refusal) => {
         // Report only quota errors, since other delays are brief.
-        this.#held = refusal.code === quotaExceeded ? refusal.message : undefined
+        this.#held = refusal.code === 'quota_exceeded' ? refusal.message : undefined
         options.onStatus()
       },
       onAccess: (access) => this.#reactions.onAccess(access),

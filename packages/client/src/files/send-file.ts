@@ -51,7 +51,6 @@ type Part = { readonly from: number; readonly content: Blob }
 
 function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending): (part?: Part) => Promise<Received> {
   const file = { document: kept.document, hash: kept.hash, size: kept.file.size }
-  let hasConditions = true
   let bound = origin
   const request = (part?: Part): Promise<Received> =>
     transfer.request(part?.content.size ?? 0, async (options) => {
@@ -61,13 +60,7 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
       if (incarnation !== undefined) bound = { incarnation, seen: {} }
       // Send `seen` so that the server refuses the upload if the document was deleted since the last check.
       const required = kept.upload?.needsDocument && { seen: {} }
-      const conditions = hasConditions && { ...required, ...bound, by: transfer.subject }
-      return sendPart({ ...file, ...conditions }, part, options).catch((error: unknown) => {
-        if (!conditions || refusalOf(error)?.problem?.code !== 'BODY_INVALID') throw error
-        // Older servers reject the precondition parameters, so retry without them.
-        hasConditions = false
-        return sendPart(file, part, options)
-      })
+      return sendPart({ ...file, ...required, ...bound, by: transfer.subject }, part, options)
     })
   return async (part) => {
     const state = await request(part)

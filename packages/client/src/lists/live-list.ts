@@ -4,7 +4,6 @@ import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'
 import { type ListedValue, type ListQuery, type ListUpdate, RemoteList } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
 import type { Client } from '../client/types.ts'
 import { Watched } from '../common/listeners.ts'
 import { refusalOfKey } from '../document/refused-key.ts'
@@ -43,7 +42,7 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
     expect: (id, row) => this.#expect(id, row),
   }
   readonly #unwatch: () => void
-  #remote: RemoteList<ListedValue>
+  readonly #remote: RemoteList<ListedValue>
   #items: State<S, K>['items'] = []
   /** Rows that the server has sent over the current connection. Undefined until the first update. */
   #rows: Map<string, Shown> | undefined
@@ -60,10 +59,11 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
     })
     // The server needs the locale only if there is a limit, because the sort order then decides which rows it sends.
     const { locale, limit, ...unlimited } = asked
-    const needsLocale = locale !== undefined && limit !== undefined
-    this.#remote = needsLocale
-      ? this.#remoteOf(asked, unlimited)
-      : this.#remoteOf(limit === undefined ? unlimited : asked)
+    const query = limit === undefined ? unlimited : asked
+    this.#remote = new RemoteList<ListedValue>(
+      { prefix: source.prefix, query: { ...query, arrays: true } },
+      { onUpdate: (update) => this.#take(update), onStatus: () => this.#touch() },
+    )
     this.#watched = new Watched(() => this.#read())
     if (kept !== undefined) this.#watched.listen(() => kept.keep(this.items.map(({ id }) => id)))
     source.lists.add(this.#open)
@@ -98,32 +98,6 @@ export class LiveList<S extends FieldSpecs, K extends ListField<S>> implements D
     for (const id of this.#expected.keys()) this.#settle(id)
     this.#watched.clear()
     this.#kept?.keep([])
-  }
-
-  /** @param fallback the query to use if the server rejects `query`. The list then sorts and limits locally. */
-  #remoteOf(query: ListQuery, fallback?: ListQuery): RemoteList<ListedValue> {
-    const { prefix, context } = this.#source
-    const onStatus = (): void => {
-      if (remote !== this.#remote) return
-      if (fallback !== undefined && remote.refusal?.code === 'malformed') this.#askInstead(fallback)
-      else this.#touch()
-    }
-    const remote = new RemoteList<ListedValue>(
-      { prefix, query: { ...query, arrays: true }, isServed: () => supports(context.session.welcome, 'lists') },
-      { onUpdate: (update) => this.#take(update), onStatus },
-    )
-    return remote
-  }
-
-  #askInstead(query: ListQuery): void {
-    const { context, lists } = this.#source
-    const refused = this.#remote
-    this.#remote = this.#remoteOf(query)
-    // Defer the call, because the session is in the middle of handling a frame.
-    void Promise.resolve().then(() => {
-      context.session.unfollow(refused)
-      if (lists.has(this.#open)) context.session.add(this.#remote)
-    })
   }
 
   #read(): State<S, K> {

@@ -2,7 +2,6 @@
 
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed, ListedDocument, Role } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
 import { type ClientParts, partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { Watched } from '../common/listeners.ts'
@@ -91,7 +90,7 @@ class SharedList implements SharedDocuments {
 
   readonly subscribe = (listener: () => void): (() => void) => this.#watched.listen(listener)
 
-  /** Requests the list once per connection. Requires protocol version 4 or later. */
+  /** Requests the list once per connection. */
   #ask(): void {
     const { session, turn } = this.#parts.context
     const { welcome } = session
@@ -103,7 +102,7 @@ class SharedList implements SharedDocuments {
     if (welcome === undefined && this.#state.isLive) this.#set({ isLive: false })
     if (welcome?.session === this.#asked) return
     this.#asked = welcome?.session
-    if (supports(welcome, 'lists')) session.send({ kind: 'list' })
+    if (welcome) session.send({ kind: 'list' })
   }
 
   #take({ isFirst, isLast, documents, refusal }: Listed): void {

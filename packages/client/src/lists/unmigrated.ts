@@ -1,7 +1,7 @@
 /** Asks the server which documents have not had a migration. */
 import { refuse } from '@joinery/http-client/common'
 import { type ListUpdate, RemoteList } from '@joinery/sync'
-import { migrationField, supports } from '@joinery/sync/internal'
+import { migrationField } from '@joinery/sync/internal'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 
@@ -22,7 +22,6 @@ export function unmigratedIds(
   const { session } = context
   const field = migrationField(migration)
   const query = { fields: { [field]: null }, where: { [field]: false, id: { after: after ?? '' } }, limit }
-  const isServed = (): boolean => supports(session.welcome, 'search')
   let ids: string[] | undefined
   return new Promise((resolve, reject) => {
     const onStatus = (): void => {
@@ -34,7 +33,7 @@ export function unmigratedIds(
     const onUpdate = ({ rows }: ListUpdate): void => {
       ids ??= rows.map(([id]) => id)
     }
-    const remote: RemoteList = new RemoteList({ prefix, query, isServed }, { onUpdate, onStatus })
+    const remote: RemoteList = new RemoteList({ prefix, query }, { onUpdate, onStatus })
     session.add(remote)
     documents.closing.then(() => refuse('CLIENT_CLOSED', 'the client was closed')).catch(reject)
   })

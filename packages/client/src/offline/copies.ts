@@ -2,7 +2,6 @@
 
 import { ClientError } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import { refusedError } from '../common/refused-error.ts'
@@ -96,7 +95,7 @@ export class Copies {
   async evict(id: string): Promise<void> {
     const { context, catalog } = this.#options
     const entry = catalog.entry(id)
-    if (!entry.listed || !supports(context.session.welcome, 'comparing')) return this.update(id)
+    if (!entry.listed || !context.session.online) return this.update(id)
     const copy = await this.measure(id)
     if (copy.hasStashed) return this.update(id)
     if ((await this.#sync(id, copy)) && !entry.isUnconfirmed) await this.#forget(id)

@@ -1,7 +1,6 @@
 /** Lists the server's documents with their revisions, and records what has changed since the last listing. */
 import { ClientError } from '@joinery/http-client/common'
 import { send } from '@joinery/http-client/internal/send'
-import { supports } from '@joinery/sync/internal'
 import type { ClientContext } from '../document/context.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 import type { Catalog, Entry, Revision } from './catalog.ts'
@@ -57,7 +56,7 @@ export class Listings {
       // Another tab may have recorded a later listing, which must not be mistaken for a restore.
       if (before !== this.#lists || !isBehind(listing, catalog)) return listing
     }
-    const collections = supports(context.session.welcome, 'revisions') ? this.#settings.collections : []
+    const collections = context.session.online ? this.#settings.collections : []
     this.#lists = collections.map(({ prefix }) => new LiveRevisions(context, prefix, this.#onChange))
     // Closing them last lets the server keep its index.
     for (const list of before) list.close()

@@ -1,7 +1,6 @@
 /** Follows the revisions of one collection's documents through a live list. */
 import { refuse } from '@joinery/http-client/common'
 import { type ListUpdate, RemoteList } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
 import type { ClientContext } from '../document/context.ts'
 import type { Revision } from './catalog.ts'
 
@@ -28,7 +27,6 @@ export class LiveRevisions {
         get query() {
           return { fields: {}, revisions: remote.state === 'live' ? 'undated' : 'dated' } as const
         },
-        isServed: () => supports(context.session.welcome, 'revisions'),
       },
       {
         onUpdate: (update) => {

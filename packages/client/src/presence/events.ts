@@ -10,7 +10,6 @@
 import { decodeUtf8, encodeUtf8, type JsonValue } from '@joinery/core'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
-import { protocolVersions } from '@joinery/sync'
 import type { EventFrame, SentEvent } from '@joinery/sync/internal'
 import { Listeners } from '../common/listeners.ts'
 import type { Document } from '../document/documents.ts'
@@ -89,9 +88,6 @@ class EventChannel implements DocumentEvents {
     if (isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
     const payload = encodeEvent(data, context.limits.presenceBytesMax)
     if (!replica.isLive) return false
-    if ((context.session.welcome?.version ?? protocolVersions.events) < protocolVersions.events) {
-      throw refusal('unsupported_version', 'the server is too old for events: update it')
-    }
     if (this.#waiting.size >= WAITING_MAX) {
       throw refusal('rate_limited', `${WAITING_MAX} events are waiting for the server: send fewer`)
     }

@@ -2,7 +2,6 @@
 
 import type { FieldSpecs, VersionVector } from '@joinery/core'
 import type { AccessState, SyncSession } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
 import type { Restorer } from '../document/subscription.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { baseOf, baseSnapshotOf, storedVersion } from '../local/replica-state.ts'
@@ -35,7 +34,7 @@ export class ServerRecovery<S extends FieldSpecs> implements Restorer {
 
   history(): readonly Uint8Array[] | undefined {
     const { welcome } = this.#session
-    if (this.#refusedBy === welcome || !supports(welcome, 'histories')) return undefined
+    if (this.#refusedBy === welcome || welcome === undefined) return undefined
     const { state, own } = this.#copy
     // After a snapshot merge, pending edits cannot be excluded. They may be sent along only if they are written to
     // local storage, and none is another device's provisional change.

@@ -1,7 +1,7 @@
 /** Renews a token before it expires, to keep the session alive. */
 
 import { encodeUtf8 } from '@joinery/core'
-import { supports } from '@joinery/sync/internal'
+import { credentialBytesMax } from '@joinery/sync'
 import type { ClientFeature } from '../client/parts.ts'
 import { claimsOf } from '../connection/token-claims.ts'
 import { connectWaitMs } from '../local/retry.ts'
@@ -15,7 +15,7 @@ export const renewal: ClientFeature = {
   onSession(options, reconnect) {
     const { auth, session, host, key, onKey } = options
     const { welcome } = session
-    if (typeof auth !== 'function' || !welcome || !supports(welcome, 'auth')) return undefined
+    if (typeof auth !== 'function' || !welcome) return undefined
     // The server's time determines when tokens expire.
     const aheadMs = welcome.serverMicros / 1000 - host.nowMs()
     let cancel: (() => void) | undefined
@@ -26,7 +26,7 @@ export const renewal: ClientFeature = {
         const credential = await auth()
         // An empty key means that the application has no new token. Keep the current one, which is still valid.
         if (!credential || credential === before || !session.online) return before
-        if (encodeUtf8(credential).length > session.credentialBytesMax) reconnect()
+        if (encodeUtf8(credential).length > credentialBytesMax) reconnect()
         else {
           onKey(credential)
           session.send({ kind: 'auth', credential })

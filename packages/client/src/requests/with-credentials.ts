@@ -39,7 +39,7 @@ export async function withCredentials<A>(
 
 /**
  * Wraps `fetch` so that the server refuses requests authenticated as anyone but `subject`; only the server knows who
- * owns a cookie or token. Uses an `Accept` parameter, which older servers ignore and any origin may send.
+ * owns a cookie or token. Uses an `Accept` parameter, which any origin may send.
  */
 function onlyAs(subject: string, fetch: Fetch): Fetch {
   return (url, init) => {

@@ -11,7 +11,6 @@ import {
   frameOverheadBytes,
   type SigningKey,
   signatureBytes,
-  supports,
 } from '@joinery/sync/internal'
 import { hmac } from '@noble/hashes/hmac.js'
 import { sha256 } from '@noble/hashes/sha2.js'
@@ -116,7 +115,6 @@ export class SigningCourier implements Courier {
     const subscription = this.#subscription
     if (subscription === undefined) return 'later'
     const { session, handle } = subscription
-    if (!supports(session.welcome, 'delivery')) return 'undeliverable'
     const id = ++this.#lastId
     const payload = encodeUtf8(JSON.stringify({ id, ...request }))
     return new Promise((resolve) => {

@@ -48,8 +48,7 @@ export class Inbox {
   }
 
   withdraw(from: Counters, { node }: ListedPage): void {
-    // Earlier releases also name a new actor, with the counter 0.
-    const own = new Map(from.filter(([actor, counter]) => counter > 0 && isActorOf(node, actor)))
+    const own = new Map(from.filter(([actor]) => isActorOf(node, actor)))
     const isKept = ({ header }: ChangeRecord): boolean => header.first < (own.get(header.actor) ?? Infinity)
     this.#keep(this.#queue.filter(isKept))
     const version = this.#document.version()

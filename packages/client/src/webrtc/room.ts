@@ -9,7 +9,6 @@ import {
   type SignallingMessage,
   type SignallingRequest,
   signallingChannel,
-  supports,
 } from '@joinery/sync/internal'
 import type { PeerState } from '../presence/presence-state.ts'
 import type { DocumentSource, ProvisionalDocument } from '../provisional/types.ts'
@@ -60,8 +59,7 @@ export class Room implements DocumentSource, MemberOwner {
     const { mesh } = this.#options
     if (this.#isClosed || this.#handle !== undefined || session.welcome === undefined) return
     this.#session = session
-    if (supports(session.welcome, 'extensions')) this.#handle = handle
-    else mesh.onError(new Error('the server is too old for direct connections'))
+    this.#handle = handle
     for (const member of this.#members.values()) member.pause()
     this.#join()
     mesh.announce(session.welcome)

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import type { WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it } from 'vitest'
 import { WebSocket } from 'ws'
-import { decodeAnyServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
+import { decodeServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
 import { documentEncryption, openEncryption } from '../../src/encrypted.ts'
 import { expectBody, expectState, ID, schema, startDevice, startPeople, startShared, until, write } from './support.ts'
 
@@ -121,7 +121,7 @@ it('keeps the last edit of a removed member although acknowledgements overtake i
   class LaggingSocket extends WebSocket {
     override emit(event: string, ...args: [ArrayBuffer]): boolean {
       const deliver = () => super.emit(event, ...args)
-      const isUpdate = event === 'message' && decodeAnyServerFrame(new Uint8Array(args[0]))?.kind === 'update'
+      const isUpdate = event === 'message' && decodeServerFrame(new Uint8Array(args[0]))?.kind === 'update'
       return isUpdate && held ? held.push(deliver) > 0 : deliver()
     }
   }

@@ -1,10 +1,8 @@
 /** One-off events and partial updates of presence, between real clients and a real server. */
 import { defineSchema, lww } from '@joinery/core'
-import { kinds } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
 import { type Client, type ClientOptions, documentEvents, type ReceivedEvent } from '../../src/index.ts'
-import { openSocket } from '../../src/node.ts'
 import { startProxy } from '../support/proxy.ts'
 import { newOrigin } from './origin.ts'
 import { until } from './support.ts'
@@ -27,14 +25,6 @@ async function start(options: Parameters<typeof startPeople>[0] = {}) {
     expect((await at.call('backend', 'PUT', `docs/plan/access/user:${who}`, { role })).status).toBe(200)
   for (const who of ['ann', 'ben', 'cem']) await grant(who, 'commenter')
   return { at, grant, join: (who: string, more?: Partial<ClientOptions>) => visit(at.client(who, more)) }
-}
-
-/** Offers at most version 6, which is then what both sides speak. */
-const openVersion6: NonNullable<ClientOptions['openSocket']> = (url) => {
-  const socket = openSocket(url)
-  const send = socket.send.bind(socket)
-  socket.send = (bytes: Uint8Array) => send(bytes[0] === kinds.hello ? bytes.with(6, 6) : bytes)
-  return socket
 }
 
 test('events reach the others once and in order, with their sender, and nobody who comes later', async () => {
@@ -108,16 +98,6 @@ test('an event is not kept for a later connection, and a closed document sends n
   await expect.poll(ben.data).toEqual(['back'])
   await ann.doc.close()
   await expect(ann.send('closed')).rejects.toMatchObject({ code: 'CLIENT_CLOSED' })
-})
-
-test('over version 6 there are no events, and presence is undisturbed', async () => {
-  const { join } = await start()
-  const [ann, old] = [await join('ann'), await join('ben', { openSocket: openVersion6 })]
-  await expect(old.send('no')).rejects.toMatchObject({ cause: { code: 'unsupported_version' } })
-  await ann.send('new')
-  ann.doc.presence.set('here')
-  await expect.poll(() => [...old.doc.presence.others.values()].map(({ state }) => state)).toEqual(['here'])
-  expect([old.got, ann.got]).toEqual([[], []])
 })
 
 test('every tab sends and gets events, also those of the other tabs, and after the first has closed', async () => {

@@ -152,19 +152,6 @@ it('a document has taken two migrations in a row when it is loaded', async () =>
   expect([doc.root.summary.value, doc.status.lastError]).toEqual(['Ours', undefined])
 })
 
-it('the answer names the store, which earlier clients require and earlier servers leave out', async () => {
-  await begin()
-  const storeIds: unknown[] = []
-  const doc = openThird(async (ask) => {
-    const { storeId, ...rest } = (await (await ask()).json()) as { storeId: unknown }
-    storeIds.push(storeId)
-    return Response.json(rest)
-  })
-  await doc.loaded
-  expect([doc.root.summary.value, doc.status.lastError]).toEqual(['Ours', undefined])
-  expect([...new Set(storeIds)]).toEqual([expect.any(String)])
-})
-
 it.each([
   ['CLIENT_BAD_ANSWER', async () => new Response('Bad Gateway', { status: 502 })],
   ['CLIENT_OFFLINE', () => Promise.reject(new TypeError('fetch failed'))],

@@ -6,7 +6,7 @@ import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { startPeople } from '../../../server/test/live/people.ts'
-import { decodeAnyServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
+import { decodeServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
 import { readRecord } from '../../src/local/records.ts'
 import { startProxy } from '../support/proxy.ts'
@@ -93,7 +93,7 @@ function delayingRefusal(first: 'refusal' | 'role', onHeld: () => void): OpenWeb
   let isDone = false
   class Delaying extends WebSocket {
     override emit(event: string, ...args: unknown[]): boolean {
-      const kind = event === 'message' && !isDone && decodeAnyServerFrame(new Uint8Array(args[0] as ArrayBuffer)).kind
+      const kind = event === 'message' && !isDone && decodeServerFrame(new Uint8Array(args[0] as ArrayBuffer)).kind
       if (kind === 'refused') {
         held = args
         onHeld()

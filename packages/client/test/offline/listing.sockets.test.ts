@@ -1,6 +1,6 @@
 import { systemHost } from '@joinery/http-client/common'
 import { memoryStore } from '@joinery/storage/memory'
-import { kinds } from '@joinery/sync'
+import { decodeClientFrame, encodeFrame } from '@joinery/sync'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { partsOf } from '../../src/client/parts.ts'
@@ -39,15 +39,18 @@ test('edits, new documents and revocations arrive without a request', async () =
   expect([await storedBody(ann, 'n1'), requests.mock.calls]).toEqual(['n1!', []])
 })
 
-/** Negotiates the last protocol version without revisions. */
+/** Spoils the queries of lists, so that the server refuses them. */
 function openSocket(url: string) {
   const socket = new WebSocket(url)
   const send = socket.send.bind(socket)
-  socket.send = (frame: Uint8Array) => send(frame[0] === kinds.hello ? frame.with(6, 9) : frame)
+  socket.send = (bytes: Uint8Array) => {
+    const frame = decodeClientFrame(bytes)
+    send(frame.kind === 'subscribe' && frame.query ? encodeFrame({ ...frame, query: '[]' }) : bytes)
+  }
   return socket as never
 }
 
-test('only one tab polls an older server', async () => {
+test('only one tab polls if the live list is refused', async () => {
   const world = await startWorld()
   const origin = newOrigin(world.line.url)
   onTestFinished(() => origin.close())
@@ -87,7 +90,7 @@ test('a damaged row is reported, and does not hide the others', async () => {
   expect(warn.mock.calls[0]?.[0]).toContain('"n1"')
 })
 
-test('an older server is listed over HTTP', async () => {
+test('documents are listed over HTTP if the live list is refused', async () => {
   const world = await startWorld()
   const offline = keep(world.start({ openSocket }), { limits: { refreshMs: 30 } })
   await offline.refresh()

@@ -272,22 +272,6 @@ it.each(['expired', 'too large', 'lost in a restart'])('reconnects if the saved 
   expect(host.wires).toHaveLength(2)
 })
 
-it('parks nobody while a client of version 8 is connected', async () => {
-  const host = new Host()
-  host.isShared = true
-  const old = host.client('old', {
-    openSocket(url) {
-      const socket = host.as('old').openSocket!(url)
-      return { ...socket, send: (frame) => socket.send(frame[0] === kinds.hello ? frame.with(6, 8) : frame) }
-    },
-  })
-  await pair(host, [host.client('ann'), old])
-  await host.pass(5)
-  expect(await host.tryToPark()).toBe(false)
-  await old.close()
-  await host.sleep()
-})
-
 it('stops sending to a client that does not read, and continues when it does', async () => {
   const host = new Host()
   host.isShared = true

@@ -36,7 +36,7 @@ export async function exchange(
   { method, path, body, idempotencyKey, changesFrom }: WireRequest,
   signal: AbortSignal,
 ): Promise<{ readonly answer: FetchAnswer; readonly text: string }> {
-  // Send options as `Accept` parameters: older servers ignore them, and they need no CORS permission.
+  // Send options as `Accept` parameters, which need no CORS permission.
   const changes = changesFrom === undefined ? '' : `;changes=${changesFrom}`
   const headers = callerHeaders(caller)
   headers.Accept = `application/json;ids=runs${changes}`
@@ -85,9 +85,9 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
   throw new ClientError('CLIENT_BAD_ANSWER', what)
 }
 
-/** Recognizes a Joinery response by its fields. Older servers respond to a migration with only `accepted`. */
-function isOurs({ storeId, documents, accepted }: JsonObject): boolean {
-  return typeof storeId === 'string' || Array.isArray(documents) || typeof accepted === 'boolean'
+/** Recognizes a Joinery response by its fields. */
+function isOurs({ storeId, documents }: JsonObject): boolean {
+  return typeof storeId === 'string' || Array.isArray(documents)
 }
 
 /** Recognizes a Joinery error by its RFC 9457 `type`, because gateways send JSON errors and codes of their own. */

@@ -6,34 +6,23 @@ import type { Seal } from './records.ts'
 
 /** Operations on other types name their elements by id, or do not depend on what their author saw. */
 const TYPES: readonly string[] = ['doc', 'ormap', 'tree', 'orset', 'mvreg', 'ewflag', 'dwflag']
-/** How long a server without branches is assumed not to have been upgraded. */
-const UPGRADE_MS = 600_000
-
-export const serverHasBranches = ({ host, unbranchedUntilMs }: Outbox): boolean => host.nowMs() >= unbranchedUntilMs
 
 /** Returns the branch for a document's entries. None of them may build on a queued entry without a branch. */
 export function branchFor(outbox: Outbox, type: DocumentType): string | undefined {
   const { meta } = outbox
-  if (!TYPES.includes(type) || !serverHasBranches(outbox)) return undefined
+  if (!TYPES.includes(type)) return undefined
   meta.branch ??= `queue-${meta.nextUid}`
   return meta.branch
 }
 
-/**
- * Takes a document's entries off their branch if the branch is the reason for a refusal. Returns false otherwise.
- * @param isFirst whether the request was sent only once, so that no other server can have stored it.
- */
-export function leaveBranch(outbox: Outbox, seal: Seal, problem: Problem, isFirst: boolean): boolean {
+/** Takes a document's entries off their branch if the branch is the reason for a refusal. Returns false otherwise. */
+export function leaveBranch(outbox: Outbox, seal: Seal, problem: Problem): boolean {
   const queue = outbox.queueOf(seal.id)
   const [first] = queue.leading()
-  const isUnknown = problem.code === 'BODY_INVALID' && JSON.stringify(problem).includes('branch')
   // The server knows when each element arrived, even after a compaction. That may be enough.
   const buildsOnBranch = queue.premises.length > 0 && outbox.record(seal.id)?.own !== undefined
   const mayDoWithout = problem.code === 'SINCE_COMPACTED' && !buildsOnBranch
-  if (first?.branch === undefined || !(isUnknown || mayDoWithout)) return false
-  if (isUnknown) outbox.unbranchedUntilMs = outbox.host.nowMs() + UPGRADE_MS
-  if (isUnknown && !isFirst) outbox.meta.uncertainUpTo = seal.upTo
-  outbox.saveMeta()
+  if (first?.branch === undefined || !mayDoWithout) return false
   outbox.seal = undefined
   for (const entry of queue.entries)
     if (entry.kind === 'ops') outbox.saveEntry(Object.assign(entry, { branch: undefined }))

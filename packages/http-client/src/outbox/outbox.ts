@@ -68,8 +68,6 @@ export class Outbox {
   queuedBytes = 0
   /** Number of queued operations, without the refused ones. */
   pendingOps = 0
-  /** Until then, new requests name no branch, because the server has refused one. */
-  unbranchedUntilMs = 0
 
   constructor({ contents, writer, host, limits, changed }: OutboxOptions) {
     this.meta = contents.meta

@@ -148,7 +148,7 @@ export interface Meta {
   lastMicros: number
   /** The name of this queue's branch. */
   branch?: string
-  /** Operations up to this sequence number may have been stored with another body. */
+  /** Operations up to this sequence number may have been stored with another body. Set only by 0.4.0. */
   uncertainUpTo?: number
 }
 

@@ -9,7 +9,7 @@ import { unpackIds } from '../view/packed-ids.ts'
 import { resolveCreated } from '../view/resolve.ts'
 import { isRef, isSequenceType, unitsOf } from '../view/sequence.ts'
 import { countsBelowId, overwritesEdit } from '../view/unchanged.ts'
-import { branchFor, serverHasBranches } from './branch.ts'
+import { branchFor } from './branch.ts'
 import { baseOf, learn, learnDeleted, learnNewer } from './learn.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, handleOf, type OpsEntry, type Seal } from './records.ts'
@@ -198,10 +198,8 @@ export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem):
   const record = outbox.record(now.id) as DocumentRecord
   const entries = [...outbox.queueOf(now.id).leading()]
   const isReset = RESETS.has(problem.code)
-  // An earlier server could never merge successive whole values, and programs rely on their being stored.
-  const isStrict = isReset || serverHasBranches(outbox)
   const rebased = rebaseEntries(entries, [old, []], record, (op, moved, ...values) => {
-    if (isStrict && overwritesEdit(op, ...values)) return false
+    if (overwritesEdit(op, ...values)) return false
     return !isReset || (isSameJson({ count: 1, ...op }, { count: 1, ...moved }) && !countsBelowId(op, ...values))
   })
   const keepsLog = !isReset || problem.code === 'SINCE_COMPACTED'

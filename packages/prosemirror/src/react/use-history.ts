@@ -26,7 +26,6 @@ export function useHistory(doc: PastDocument, listVersions?: () => Promise<reado
   const load = useCallback(
     async (before?: number) => {
       try {
-        // Send `together` only if the app lists versions, because older servers support neither feature.
         const query = { ...(before !== undefined && { before }), ...(list.current && { together: true }) }
         const [loaded, kept] = await Promise.all([doc.history(query), list.current?.()])
         if (kept !== undefined) setVersions(kept)

@@ -1,7 +1,7 @@
 /** Applies migrations that clients submit. A document accepts only the first migration with a given name. */
 import { type Change, CoreError, encodeBundle, isMigration, openChange } from '@joinery/core'
 import { storedMigration } from '@joinery/core/internal/migration-change'
-import { quotaExceeded, SessionRefusal } from '@joinery/sync'
+import { SessionRefusal } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import { type RefusalCode, refusalOf } from '../refusals.ts'
 import type { SessionDocuments } from '../session-documents.ts'
@@ -48,7 +48,7 @@ const codes: Readonly<Partial<Record<string, RefusalCode>>> = {
   deleted: 'GONE',
   incarnation_mismatch: 'PRECONDITION_FAILED',
   missing_dependencies: 'PRECONDITION_FAILED',
-  [quotaExceeded]: 'QUOTA_EXCEEDED',
+  quota_exceeded: 'QUOTA_EXCEEDED',
   rate_limited: 'RATE_LIMITED',
   shutting_down: 'SHUTTING_DOWN',
 }

@@ -1,6 +1,6 @@
 /** Creates the errors returned when a tenant exceeds a limit. */
 
-import { quotaExceeded, SessionRefusal } from '@joinery/sync'
+import { SessionRefusal } from '@joinery/sync'
 import { QuotaError } from './errors.ts'
 
 export interface Excess {
@@ -14,7 +14,7 @@ const RETRY_MS = 5_000
 const messageOf = ({ limit, max }: Excess): string => `the tenant has reached its limit of ${max} ${limit}`
 
 export function sessionRefusalOf(excess: Excess): SessionRefusal {
-  return new SessionRefusal(quotaExceeded, messageOf(excess), { retryAfterMs: RETRY_MS })
+  return new SessionRefusal('quota_exceeded', messageOf(excess), { retryAfterMs: RETRY_MS })
 }
 
 export function excessError(excess: Excess): QuotaError {

@@ -122,9 +122,9 @@ export class LiveDocuments implements SessionDocuments {
     const { registry, compactor, hooks } = this.#options
     const { key, found, actor, type } = opening
     const obstacle = found && obstacleOf(found.head, type)
-    const unmergeable = obstacle && (await hooks.losses?.unmergeable(opening, obstacle))
-    if (unmergeable !== undefined) {
-      return { document: registry.follow(key, found?.head), ...UNKNOWN, isLacking: false, isLost: true, unmergeable }
+    const unmergeableAs = obstacle && (await hooks.losses?.unmergeable(opening))
+    if (unmergeableAs !== undefined) {
+      return { document: registry.follow(key, found?.head), ...UNKNOWN, isLacking: false, isLost: true, unmergeableAs }
     }
     if (obstacle !== undefined) throw obstacle
     // Let reads trigger compaction too, because the document may never be written again.

@@ -1,11 +1,11 @@
 /** The hooks through which a feature deals with documents that the store has lost, wholly or in part. */
-import type { DocumentHead, DocumentKey, Opened, SessionRefusal, Subscribe } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, Opened, Subscribe } from '@joinery/sync'
 import type { Permission } from '../permissions/permission.ts'
 import type { Caller, Since } from '../types.ts'
 import type { FoundDocument } from './loaded-document.ts'
 
 /** The fields of a subscribe request that are needed to open a document. */
-export type Wanted = Pick<Subscribe, 'id' | 'type' | 'actor' | 'from' | 'deflates'>
+export type Wanted = Pick<Subscribe, 'id' | 'type' | 'actor' | 'from'>
 
 /** A subscribe request, its sender, and the document as the store has it. */
 export interface Opening extends Wanted {
@@ -25,7 +25,7 @@ export interface Losses {
    * Returns a value if the client must set its copy aside, because that may be the last of something lost.
    * @param obstacle why the client would otherwise be refused.
    */
-  unmergeable(opening: Opening, obstacle: SessionRefusal): Promise<Opened['unmergeable']>
+  unmergeable(opening: Opening): Promise<string | undefined>
   /** Compares a subscribed client's copy with the document, and amends the reply. Throws `SessionRefusal`. */
   compare(opening: Opening): Promise<Partial<Opened>>
   /** Whether a backup may have omitted a missing document. @param isCopy false if a client creates it. */

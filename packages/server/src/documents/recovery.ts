@@ -41,13 +41,8 @@ export class RecoveryTurn {
   missing(principal: Principal, { entries, owns }: Extract<From, { by: 'vector' }>): void {
     const authors = entries.filter(([, counter]) => counter > 0).map(([author]) => author as ActorId)
     const lost = authors.filter((actor) => !isReservedActor(actor))
-    // Older clients do not send `owns`. Assume that a document's only author is its owner.
-    const isOnlyAuthor = lost.every((actor) => replicaOf(actor) === principal.node)
-    const isOwner = owns ?? isOnlyAuthor
-    // An older client's vector may include its unsent changes, so only changes by other authors prove that the document
-    // was once stored.
-    this.hasCopy ||= lost.length > 0 && (owns !== undefined || !isOnlyAuthor)
-    if (isOwner || authors.length === 0) this.#guests.delete(senderOf(principal))
+    this.hasCopy ||= lost.length > 0
+    if (owns || authors.length === 0) this.#guests.delete(senderOf(principal))
     else this.#guests.add(senderOf(principal))
     // Once `lostAuthors` includes a server actor, keep it: another client's older copy may lack that actor.
     if (lost.length > 0 && !this.lostAuthors?.some((actor) => isServerActor(actor))) this.lostAuthors = lost

@@ -3,7 +3,7 @@
  * Only when that exceeds the limit is the document encoded and weighed.
  */
 import { CoreError, type Doc, isSnapshot, purgeExpired } from '@joinery/core'
-import { type DocumentKey, type NewEntry, quotaExceeded, SessionRefusal } from '@joinery/sync'
+import { type DocumentKey, type NewEntry, SessionRefusal } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { ServiceContext } from './context.ts'
 import { labelOf } from './document-name.ts'
@@ -99,7 +99,7 @@ export class Room {
     if (!isSnapshot(change)) return new SessionRefusal('payload_too_large', this.#tooLarge())
     // Clients report this code and try again. After a final refusal, they would give up silently.
     const message = `the lost changes cannot be recovered, because ${this.#tooLarge()}`
-    const refusal = new SessionRefusal(quotaExceeded, message, { retryAfterMs: RECOVERY_RETRY_MS })
+    const refusal = new SessionRefusal('quota_exceeded', message, { retryAfterMs: RECOVERY_RETRY_MS })
     this.#options.onWarning?.(`${labelOf(this.#key)} could not be recovered from a device`, refusal)
     return refusal
   }

@@ -1,6 +1,6 @@
 /**
  * Parses `Accept` parameters, which select response formats and name the user a request is for. They are carried in
- * `Accept` because older servers ignore them there, and browsers may send that header to any origin.
+ * `Accept` because browsers may send that header to any origin.
  */
 
 import { batches } from '@joinery/core/internal'

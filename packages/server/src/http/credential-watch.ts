@@ -43,7 +43,7 @@ export class CredentialWatch {
   /**
    * Calls back once if the key is revoked, the user is signed out, keys become required, or `authenticate` changes its
    * answer. Returns a cancel function.
-   * @param client the principal or, for backward compatibility, only its key id.
+   * @param client the principal or, for an operator, only the key id.
    */
   hold(client: Principal | string | undefined, onRevoked: (refusal: SessionRefusal) => void): () => void {
     const principal = typeof client === 'object' ? client : { tenant: '', ...(client !== undefined && { key: client }) }

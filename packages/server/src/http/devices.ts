@@ -1,6 +1,5 @@
 /** Counts sessions and subscriptions by device, so that the tabs of a browser use its limits only once. */
-import { Budget, type Hello, type Principal, SessionRefusal, type Subscribe } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
+import { Budget, type Principal, SessionRefusal, type Subscribe } from '@joinery/sync'
 import { defaultServerLimits, type ServerLimits } from '../limits.ts'
 import { type Allowance, type Hold, type Reservation, SharedPlaces } from './shared-places.ts'
 
@@ -58,11 +57,9 @@ export class Devices {
   }
 
   /** Counts a session until it leaves. Throws `SessionRefusal`. */
-  async admit({ tenant, node, key, subject }: Principal, { versions: [, version] }: Hello): Promise<Tab> {
+  async admit({ tenant, node, key, subject }: Principal): Promise<Tab> {
     const name = JSON.stringify([tenant, node, key, subject])
-    // Earlier clients share one connection among their tabs, so a second one is not a tab.
-    const joined = supports({ version }, 'revisions') ? this.#places.join(name) : undefined
-    const tab = joined ?? this.#places.add(name, this.#reserve(tenant))
+    const tab = this.#places.join(name) ?? this.#places.add(name, this.#reserve(tenant))
     try {
       await tab.reservation.connected
       return tab

@@ -234,7 +234,7 @@ function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions
       async admit(hello) {
         const principal = await greet(hello)
         if (hasLeft) return principal
-        tab = await devices.admit(principal, hello)
+        tab = await devices.admit(principal)
         if (hasLeft) tab.leave()
         else hold(principal)
         return principal

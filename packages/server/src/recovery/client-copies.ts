@@ -4,7 +4,7 @@ import type { ServiceParts } from '../api/assemble.ts'
 import { documentAttributes } from '../documents/attributes.ts'
 import { UNKNOWN } from '../documents/catch-up.ts'
 import type { LiveDocument } from '../documents/live-document.ts'
-import type { Losses, Opening, Wanted } from '../documents/losses.ts'
+import type { Losses, Opening } from '../documents/losses.ts'
 import { denial } from '../permissions/permission.ts'
 import { conditionOf, hasReceived } from './condition.ts'
 import { LossReports } from './loss-reports.ts'
@@ -39,13 +39,13 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
     if (owns && from.incarnation === found?.head.incarnation) this.#reports.claimed(found.head, principal)
   }
 
-  async unmergeable(opening: Opening, refusal: SessionRefusal): Promise<Opened['unmergeable']> {
+  async unmergeable(opening: Opening): Promise<string | undefined> {
     const { principal, key, found, from } = opening
     const as = found?.head.incarnation
     if (as === undefined || from.by === 'nothing' || from.incarnation === as || !hasReceived(from)) return undefined
     if ((await conditionOf(opening, this.#storeId)).type === 'intact') return undefined
     this.#reports.report(key, { what: 'an incarnation', principal })
-    return { as, refusal }
+    return as
   }
 
   async compare(opening: Opening): Promise<Partial<Opened>> {
@@ -61,16 +61,12 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
         return this.#askFor(document, opening, condition.role)
       case 'lost-changes':
         return this.#askFor(document, opening, condition.role)
-      case 'migrated-again': {
+      case 'migrated-again':
         this.#reports.report(key, { what: 'a migration', principal })
-        const refusal = new SessionRefusal(
-          'schema_mismatch',
-          'the document was migrated again after a restore from a backup',
-        )
-        return { ...UNKNOWN, isLost: true, unmergeable: { as: MIGRATED_AGAIN, refusal } }
-      }
+        return { ...UNKNOWN, isLost: true, unmergeableAs: MIGRATED_AGAIN }
       case 'lost-incarnation':
-        if (!mayHaveJustBegun(opening)) this.#reports.report(key, { what: 'an incarnation', principal })
+        // A client that has received nothing may have just lost a race to create the document.
+        if (hasReceived(from)) this.#reports.report(key, { what: 'an incarnation', principal })
         return { isLost: true }
       case 'unknown-incarnation':
         return {}
@@ -83,12 +79,11 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
    */
   async #askFor(
     document: LiveDocument,
-    { found, from, deflates, principal, permission }: Opening,
+    { found, from, principal, permission }: Opening,
     role: Role,
   ): Promise<Partial<Opened>> {
     const { registry, scheduler, sessionLimits, onWarning } = this.#parts
-    // Clients on an older protocol version do not support recovery.
-    if (deflates === undefined || from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) return {}
+    if (from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) return {}
     const mayRecover = denial(permission, role) === undefined
     if ((await found?.isBehind()) || (mayRecover && !document.recovery.begin(scheduler.nowMs()))) {
       const { retryAfterMs } = sessionLimits
@@ -102,17 +97,10 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
   }
 }
 
-/** Returns whether the client may have just lost a race to create the document, so its copy was never stored. */
-function mayHaveJustBegun({ from, actor }: Wanted): boolean {
-  if (!hasReceived(from)) return true
-  // Older clients, which do not send `owns`, may include their unsent changes in the vector.
-  return from.by === 'vector' && from.owns === undefined && from.entries.every(([author]) => author === actor)
-}
-
 /** Returns whether the client's position predates a repair or rollback, which may have dropped its changes. */
-async function isPositionVoid({ from, found, actor, deflates }: Opening, { catchUps }: LiveDocument): Promise<boolean> {
+async function isPositionVoid({ from, found, actor }: Opening, { catchUps }: LiveDocument): Promise<boolean> {
   if (from.by !== 'position' || from.incarnation !== found?.head.incarnation) return false
   const { repairedAt = 0 } = documentAttributes(found.head)
-  if (deflates !== undefined && from.version > 0 && from.version <= repairedAt) return true
+  if (from.version > 0 && from.version <= repairedAt) return true
   return !(await catchUps.isSameLog(from, actor, found))
 }

@@ -62,8 +62,7 @@ export class DeviceRepairs {
     const permission = permissions.of(caller, key.id, head === undefined ? CLOSED : grantsOf(head))
     const reason = head && denial(permission, 'reader')
     if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
-    // Clients that use an older protocol version cannot resend lost data.
-    const mayRecover = wanted.deflates !== undefined && denial(permission, roleToRecover(true)) === undefined
+    const mayRecover = denial(permission, roleToRecover(true)) === undefined
     if (!mayRecover || !mayHelp(wanted.from, damage, scheduler.nowMs())) {
       throw new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: limits.retryAfterMs })
     }

@@ -22,7 +22,7 @@ export const recoveryFeature: Feature<
       losses: {
         standIn: (caller, wanted) => repairs.open(caller, wanted),
         denied: (opening) => copies.denied(opening),
-        unmergeable: (opening, obstacle) => copies.unmergeable(opening, obstacle),
+        unmergeable: (opening) => copies.unmergeable(opening),
         compare: (opening) => copies.compare(opening),
         isLeftOut: (key, isCopy) => isLeftOut(parts.store, key, isCopy),
         hasAccessAt: (timeMicros) => replayedAtMs !== undefined && timeMicros <= replayedAtMs * 1000,

@@ -4,7 +4,6 @@ import { defineSchema, list, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, test } from 'vitest'
 import { type PeopleServer, startPeople } from './people.ts'
-import { hello, openRaw, subscribe } from './raw-client.ts'
 
 const schema = defineSchema({ items: list<string>(), title: lww<string>() })
 type Plan = OpenDoc<(typeof schema)['fields']>
@@ -115,21 +114,6 @@ test('readers see others, and are not seen', async () => {
   await grant(at, 'user:ben', 'reader')
   await expect.poll(() => seen(anna)).toEqual([])
   expect(seen(ben)).toEqual(['anna'])
-})
-
-test('a client of an earlier version is closed, and subscribes again as far as it may', async () => {
-  const { at } = await shared()
-  const old = await openRaw(at.wsUrl)
-  old.send({ ...hello('ben'), credential: 'ben' } as ReturnType<typeof hello>, subscribe('plan'))
-  await old.next('synced')
-  await grant(at, 'user:ben', 'reader')
-  expect(await old.next('closed')).toMatchObject({ code: 'unavailable' })
-  old.send(subscribe('plan', 2))
-  await old.next('synced')
-  await grant(at, 'user:ben', 'none')
-  expect(await old.next('closed')).toMatchObject({ code: 'permission_denied' })
-  old.send(subscribe('plan', 3))
-  expect(await old.next('refused')).toMatchObject({ handle: 3, code: 'permission_denied' })
 })
 
 test('an event stream ends with the permission, and the streams of others go on', async () => {

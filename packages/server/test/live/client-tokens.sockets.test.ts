@@ -1,12 +1,7 @@
-/** The client SDK with tokens that end: it asks for another one in time, and keeps edits while there is none. */
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { createClient } from '@joinery/client'
 import { openHttp } from '@joinery/client/fallback'
 import { defineSchema, list } from '@joinery/core'
-import { encodeFrame } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
-import { WebSocketServer } from 'ws'
 import { audience, issuer, startIssuer } from '../access/issuer.ts'
 import { inProcess, openSocket, startServer, until } from './harness.ts'
 
@@ -89,28 +84,4 @@ test('a renewed token that is too long is reported with the limit, until there i
   expect(await refused.json()).toMatchObject({ status: 431, detail: expect.stringContaining('exceed 16384 bytes') })
   count = 200
   await doc.saved()
-})
-
-test.each([
-  [700, 3, 512],
-  [9_000, 4, 8_192],
-])('says so if a token of %i bytes is too long for a server of version %i', async (bytes, version, limit) => {
-  const server = createServer()
-  const sockets = new WebSocketServer({ server })
-  sockets.on('connection', (socket) =>
-    socket.once('message', () => {
-      const message = `this server speaks versions 1 to ${version}`
-      socket.send(encodeFrame({ kind: 'goodbye', code: 'unsupported_version', message, retryAfterMs: 0, windowMs: 0 }))
-      socket.close(1008)
-    }),
-  )
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  onTestFinished(() => new Promise<void>((resolve) => void server.close(() => resolve())))
-  const client = connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, async () => 'x'.repeat(bytes))
-  await until(() => client.status.lastError !== undefined, 'refused')
-  expect(client.status.lastError).toMatchObject({
-    code: 'CLIENT_UNAUTHENTICATED',
-    message: expect.stringContaining(`a token of ${bytes} bytes: update it, or use tokens of at most ${limit} bytes`),
-  })
-  await client.close()
 })

@@ -247,7 +247,7 @@ describe('a list of documents', () => {
     const raw = await openRaw(at.wsUrl)
     const query = JSON.stringify({ fields: { title: null } })
     const asked = { ...subscribe('card/'), type: 'list', actor: '', deflates: false, shortens: true, query }
-    const greeting = { ...hello('ben', 'acme'), versions: [4, 4], credential: 'ben' }
+    const greeting = { ...hello('ben', 'acme'), credential: 'ben' }
     raw.send(greeting as ClientFrame, asked as ClientFrame)
     const sent = () =>
       raw.heard.flatMap((frame) => (frame.kind === 'update' ? [JSON.parse(Buffer.from(frame.payload).toString())] : []))

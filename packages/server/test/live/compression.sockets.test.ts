@@ -49,10 +49,10 @@ it('what joins is sent is a fraction, and a lost connection goes on where it sto
   const plain = await openRaw(wsUrl)
   plain.send(hello('plain'), { ...subscribe('plan'), window: 10_000_000 } as ReturnType<typeof subscribe>)
   await plain.next('synced')
-  const asked = { ...hello('packed'), versions: [1, 2] } as unknown as ReturnType<typeof hello>
   const packed = await openRaw(wsUrl)
-  packed.send(asked, { ...subscribe('plan'), window: 10_000_000 } as ReturnType<typeof subscribe>)
-  expect(await packed.next('welcome')).toMatchObject({ version: 2 })
+  packed.send(hello('packed'), { ...subscribe('plan'), deflates: true, window: 10_000_000 } as ReturnType<
+    typeof subscribe
+  >)
   await packed.next('synced')
   expect(packed.taken()).toBeLessThan(plain.taken() / 2)
 
@@ -61,7 +61,9 @@ it('what joins is sent is a fraction, and a lost connection goes on where it sto
   const [, second] = chunks
   const resume = { transfer: second!.transfer, offset: second!.offset }
   const again = await openRaw(wsUrl)
-  again.send(asked, { ...subscribe('plan'), window: 10_000_000, resume } as ReturnType<typeof subscribe>)
+  again.send(hello('packed'), { ...subscribe('plan'), deflates: true, window: 10_000_000, resume } as ReturnType<
+    typeof subscribe
+  >)
   await again.next('synced')
   const rest = again.heard.filter((frame) => frame.kind === 'chunk')
   expect(rest[0]).toMatchObject(resume)

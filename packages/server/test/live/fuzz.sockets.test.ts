@@ -48,7 +48,7 @@ function honest(): Uint8Array[] {
   const middle = whole.length >> 1
   const part = { kind: 'upload', handle: 1, batch: 2, ...batch, total: whole.length } as const
   const frames: ClientFrame[] = [
-    { ...hello('anna'), versions: [1, 4], features: features.auth } as ClientFrame,
+    { ...hello('anna'), features: features.auth } as ClientFrame,
     { kind: 'auth', credential: 'token' },
     subscribe('plan'),
     { ...subscribe('other', 2), from: { by: 'position', storeId: 's', incarnation: 'i', version: 3 } } as ClientFrame,
@@ -61,7 +61,7 @@ function honest(): Uint8Array[] {
     { kind: 'auth', credential: 'another token' },
     {
       ...subscribe('plan', 3),
-      from: { by: 'vector', incarnation: 'life', entries: [[doc.actor.id, 2]] },
+      from: { by: 'vector', incarnation: 'life', entries: [[doc.actor.id, 2]], owns: false },
     } as ClientFrame,
     { kind: 'unsubscribe', handle: 1 },
   ]

@@ -79,14 +79,11 @@ it('a store that was set back and written past the position gets the lost edits,
   await expect.poll(() => [anna, ben].map(({ doc }) => doc.root.body.length)).toEqual([10_008, 10_008])
 })
 
-it.each([
-  [5, []],
-  [6, [{ version: 1, changes: [] }]],
-])('only clients that can detect such a store are moved on: version %i', async (version, expected) => {
+it('an empty update moves the position past them', async () => {
   const client = await openRaw((await startServer()).wsUrl)
   const actor = newActor('anna')
-  client.send({ ...hello('anna'), versions: [version, version] } as ClientFrame)
-  client.send({ ...subscribe('note'), actor: actor.id, deflates: false, shortens: false } as ClientFrame)
+  client.send(hello('anna'))
+  client.send({ ...subscribe('note'), actor: actor.id } as ClientFrame)
   const { handle } = await client.next('subscribed')
   const change = new Doc({ actor, incarnation: 'life', schema }).change(({ body }) => body.insert(0, LONG))
   const payload = encodeBundle([change!])
@@ -95,5 +92,7 @@ it.each([
   client.send({ kind: 'ping', nonce: 1 })
   await client.next('pong')
   const updates = client.heard.filter((frame) => frame.kind === 'update')
-  expect(updates.map((each) => ({ version: each.version, changes: readBundle(each.payload) }))).toEqual(expected)
+  expect(updates.map((each) => ({ version: each.version, changes: readBundle(each.payload) }))).toEqual([
+    { version: 1, changes: [] },
+  ])
 })

@@ -5,7 +5,6 @@ import { pace } from '../../../../scripts/vitest/pace.ts'
 import { quotaAnswer } from '../../src/features/quotas/openapi.ts'
 import { startServer } from './harness.ts'
 import { type PeopleServer, startPeople } from './people.ts'
-import { hello, openRaw } from './raw-client.ts'
 
 const schema = defineSchema({ title: lww<string>() })
 
@@ -136,13 +135,6 @@ describe('in sessions', () => {
     await first.close()
     second.connectNow()
     await expect.poll(() => second.status.online).toBe(true)
-  })
-
-  test('clients of released versions are told to slow down', async () => {
-    const at = await limited({ connections: 0 })
-    const client = await openRaw(at.wsUrl)
-    client.send({ ...hello('anna', 'acme'), credential: 'anna' })
-    expect(await client.next('goodbye')).toMatchObject({ code: 'rate_limited', retryAfterMs: 5_000 })
   })
 
   test('a long wait for operations is reported, and ends when the limit is removed', async () => {

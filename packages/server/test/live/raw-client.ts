@@ -1,5 +1,5 @@
 /** A client that says what it is told to, for tests of what no client of ours would say. */
-import { type ClientFrame, decodeServerFrame, encodeFrame, type ServerFrame } from '@joinery/sync'
+import { type ClientFrame, decodeServerFrame, encodeFrame, protocolVersion, type ServerFrame } from '@joinery/sync'
 import { WebSocket } from 'ws'
 import { until } from './harness.ts'
 
@@ -20,7 +20,7 @@ export interface RawClient {
 
 export const hello = (node: string, tenant = 'acme'): ClientFrame => ({
   kind: 'hello',
-  versions: [1, 1],
+  versions: [protocolVersion, protocolVersion],
   features: 0,
   tenant,
   node,
@@ -37,6 +37,8 @@ export const subscribe = (id: string, request = 1): ClientFrame => ({
   window: 1_048_576,
   from: { by: 'nothing' },
   resume: undefined,
+  deflates: false,
+  shortens: false,
 })
 
 export async function openRaw(

@@ -30,7 +30,7 @@ function add(root: unknown, i: number): void {
 
 async function connected({ wsUrl }: TestServer, node = 'reader'): Promise<RawClient> {
   const raw = await openRaw(wsUrl)
-  raw.send({ ...hello(node), versions: [1, 3] } as ClientFrame)
+  raw.send({ ...hello(node) } as ClientFrame)
   await raw.next('welcome')
   return raw
 }
@@ -42,7 +42,7 @@ const asking = (doc: Doc, id: string, type = 'doc', actor?: Actor): ClientFrame 
   type,
   actor: actor?.id ?? '',
   window: 1_048_576,
-  from: { by: 'vector', incarnation: doc.incarnation, entries: [...doc.version().entries()] },
+  from: { by: 'vector', incarnation: doc.incarnation, entries: [...doc.version().entries()], owns: true },
   resume: undefined,
   deflates: false,
 })

@@ -13,7 +13,7 @@ async function started(tokenGraceMs = 30_000): Promise<TestServer & { readonly l
   return { ...(await startServer({ tokens, limits: { tokenGraceMs } })), login }
 }
 
-const greeting = { ...hello('phone'), versions: [1, 4], features: features.auth } as ReturnType<typeof hello>
+const greeting = { ...hello('phone'), features: features.auth } as ReturnType<typeof hello>
 
 async function greeted(wsUrl: string, credential: string): Promise<RawClient> {
   const client = await openRaw(wsUrl)
@@ -44,15 +44,15 @@ describe('a credential after the greeting', () => {
     expect(await first.next('goodbye')).toMatchObject({ code: 'malformed', message: 'expected the hello frame' })
   })
 
-  test.each([
-    ['in an older version of the protocol', { versions: [1, 3], features: features.auth }],
-    ['with a feature that does not exist', { versions: [1, 4], features: 2 }],
-  ])('%s is an unsupported version', async (_, other) => {
-    const { wsUrl } = await started()
-    const client = await openRaw(wsUrl)
-    client.send({ ...greeting, ...other } as ReturnType<typeof hello>)
-    expect(await client.next('goodbye')).toMatchObject({ code: 'unsupported_version' })
-  })
+  test.each([['with a feature that does not exist', { features: 2 }]])(
+    '%s is an unsupported version',
+    async (_, other) => {
+      const { wsUrl } = await started()
+      const client = await openRaw(wsUrl)
+      client.send({ ...greeting, ...other } as ReturnType<typeof hello>)
+      expect(await client.next('goodbye')).toMatchObject({ code: 'unsupported_version' })
+    },
+  )
 })
 
 describe('a session whose token ends', () => {

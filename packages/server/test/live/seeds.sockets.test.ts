@@ -1,4 +1,5 @@
 /** Seeds at the server: everybody who may write can send one, and it belongs to nobody. */
+
 import { randomBytes } from 'node:crypto'
 import {
   type ActorId,
@@ -14,6 +15,7 @@ import {
 } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import type { ServerFrame } from '@joinery/sync'
+import { protocolVersion } from '@joinery/sync'
 import { expect, test } from 'vitest'
 import { until } from './harness.ts'
 import { type PeopleServer, startPeople } from './people.ts'
@@ -28,7 +30,15 @@ interface Follower extends RawClient {
 
 async function follow({ wsUrl }: PeopleServer, who: string, node = who): Promise<Follower> {
   const raw = await openRaw(wsUrl)
-  raw.send({ kind: 'hello', versions: [1, 1], features: 0, tenant: 'acme', node, credential: who, agent: 'raw' })
+  raw.send({
+    kind: 'hello',
+    versions: [protocolVersion, protocolVersion],
+    features: 0,
+    tenant: 'acme',
+    node,
+    credential: who,
+    agent: 'raw',
+  })
   await raw.next('welcome')
   raw.send(subscribe('board'))
   return { ...raw, handle: (await raw.next('subscribed')).handle }

@@ -88,9 +88,10 @@ describe('over HTTP', () => {
 describe('over WebSocket', () => {
   it('connections, from their greeting until they are closed', async () => {
     const { wsUrl } = await startServer({ limits: { sessionsTenantMax: 2 } })
+    let devices = 0
     const greet = async (tenant: string): Promise<RawClient> => {
       const client = await openRaw(wsUrl)
-      client.send(hello('n', tenant))
+      client.send(hello(`device-${devices++}`, tenant))
       return client
     }
     const [one, two] = [await greet('acme'), await greet('acme')]

@@ -11,7 +11,7 @@ const schema = defineSchema({ title: lww<string>() })
 
 async function openTab(url: string, node: string, more: Partial<Hello> = {}): Promise<RawClient> {
   const tab = await openRaw(url)
-  tab.send({ ...(hello(node) as Hello), versions: [1, 10], ...more })
+  tab.send({ ...(hello(node) as Hello), ...more })
   await until(() => tab.heard.length > 0, 'an answer')
   return tab
 }
@@ -58,9 +58,9 @@ it('counts tabs that connect together once against a quota, and another user sep
   expect(await open('ben')).toBe(false)
 })
 
-it('lets a tab join one of an earlier release, but not one of another tenant', async () => {
+it('does not let a tab join one of another tenant', async () => {
   const { wsUrl } = await startServer({ limits: { sessionsTenantMax: 1 } })
-  await openTab(wsUrl, 'laptop', { versions: [1, 9] })
+  await openTab(wsUrl, 'laptop')
   await openTab(wsUrl, 'phone', { tenant: 'other' })
   expect(await admitted(wsUrl, 'laptop', 'phone')).toEqual([true, false])
 })

@@ -129,7 +129,7 @@ async function walk({ url }: PeopleServer, tenant: Tenant, asks: (method: Method
 
 async function join({ wsUrl }: PeopleServer, { name, person }: Tenant): Promise<RawClient & { handle: number }> {
   const client = await openRaw(wsUrl)
-  const greeting = { ...hello(person, name), versions: [4, 4], credential: `${name}:backend` } as ClientFrame
+  const greeting = { ...hello(person, name), credential: `${name}:backend` } as ClientFrame
   client.send(greeting, { ...subscribe('plan'), deflates: false, shortens: false } as ClientFrame)
   const { handle } = await client.next('subscribed')
   await client.next('synced')

@@ -1,10 +1,10 @@
 /** Every frame that a client can send, tried by every kind of caller under default settings. */
 import { defineSchema, encodeBundle, lww, richText, SchemaDoc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
-import { encodeFrame, type Frame, type From, kinds } from '@joinery/sync'
+import { encodeFrame, type Frame, type From, kinds, protocolVersion } from '@joinery/sync'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { decodeAnyServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
+import { decodeServerFrame } from '../../../sync/src/session/wire/frame-codec.ts'
 import { until } from '../live/harness.ts'
 import { type Caller, meets, type Need, SECRET, startSite, TENANT } from './callers.ts'
 
@@ -21,7 +21,7 @@ async function connect({ credential }: Caller, { isLate = false } = {}) {
   onTestFinished(() => socket.terminate())
   const heard: Frame[] = []
   const bytes: Buffer[] = []
-  socket.on('message', (data: Buffer) => bytes.push(data) && heard.push(decodeAnyServerFrame(Uint8Array.from(data))))
+  socket.on('message', (data: Buffer) => bytes.push(data) && heard.push(decodeServerFrame(Uint8Array.from(data))))
   await new Promise((resolve, reject) => socket.on('open', resolve).on('error', reject))
   const send = (frame: Frame) => socket.send(encodeFrame(frame))
   /** Waits for one of these frames, or for the end of the session. */
@@ -30,7 +30,13 @@ async function connect({ credential }: Caller, { isLate = false } = {}) {
     await until(() => find() !== undefined || socket.readyState === WebSocket.CLOSED, wanted.join())
     return find()
   }
-  const greeting = { kind: 'hello', versions: [10, 10], tenant: TENANT, node: 'device', agent: '' } as const
+  const greeting = {
+    kind: 'hello',
+    versions: [protocolVersion, protocolVersion],
+    tenant: TENANT,
+    node: 'device',
+    agent: '',
+  } as const
   send({ ...greeting, features: isLate ? 1 : 0, credential: isLate ? '' : credential })
   if (isLate) send({ kind: 'auth', credential })
   const isWelcome = (await next('welcome'))?.kind === 'welcome'
@@ -75,7 +81,12 @@ async function edits(caller: Caller, as: 'changes' | 'upload' | 'snapshot'): Pro
   const doc = SchemaDoc.load(Uint8Array.fromBase64((await read()).bytes), { schema, actor: newActor('device') })
   const change = doc.change(({ title }) => title.set('Changed'))!
   // A copy with more than the server has makes the server ask for a snapshot.
-  const ahead = { by: 'vector', incarnation: doc.incarnation, entries: [...doc.version().entries()] } as const
+  const ahead = {
+    by: 'vector',
+    incarnation: doc.incarnation,
+    entries: [...doc.version().entries()],
+    owns: false,
+  } as const
   const { session, handle } = await besideOwner(caller, id, as === 'snapshot' ? ahead : NOTHING)
   const payload = as === 'snapshot' ? doc.snapshot() : encodeBundle([change])
   const batch = { handle, batch: 1, tellReceived: false, restart: false, payload }

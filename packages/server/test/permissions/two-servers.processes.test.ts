@@ -45,7 +45,7 @@ function sharedCopy() {
   server.apply(change)
   doc.apply(server.change(() => {}, { evenIfEmpty: true }) as Uint8Array)
   const entries = [doc.actor.id, server.actor.id].map((actor) => [actor, doc.known(actor)] as const)
-  const from: From = { by: 'vector', incarnation: 'life', entries }
+  const from: From = { by: 'vector', incarnation: 'life', entries, owns: false }
   return { from, snapshot: doc.snapshot(), changes: encodeBundle([change]) }
 }
 

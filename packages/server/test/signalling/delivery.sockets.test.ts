@@ -14,7 +14,7 @@ const schema = defineSchema({ title: lww<string>() })
 async function connect(at: PeopleServer, who: string, document = 'doc', credential = who) {
   const raw = await openRaw(at.wsUrl)
   onTestFinished(() => raw.socket.terminate())
-  raw.send({ ...(hello(who, identityOf(who).tenant) as Hello), versions: [8, 8], credential }, subscribe(document))
+  raw.send({ ...(hello(who, identityOf(who).tenant) as Hello), credential }, subscribe(document))
   const { handle, incarnation } = await raw.next('subscribed')
   const heard = () =>
     (raw.heard as Frame[]).flatMap((frame) =>

@@ -9,7 +9,7 @@ import { hello, openRaw, subscribe } from '../live/raw-client.ts'
 export async function join(at: PeopleServer, who: string, { id = 'doc', node = who, secret = 'secret' } = {}) {
   const raw = await openRaw(at.wsUrl)
   onTestFinished(() => raw.socket.terminate())
-  raw.send({ ...(hello(node, identityOf(who).tenant) as Hello), versions: [8, 8], credential: who }, subscribe(id))
+  raw.send({ ...(hello(node, identityOf(who).tenant) as Hello), credential: who }, subscribe(id))
   const { handle } = await raw.next('subscribed')
   function send(request: unknown): void {
     const payload = encodeUtf8(JSON.stringify(request))

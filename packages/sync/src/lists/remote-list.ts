@@ -1,8 +1,8 @@
 /** A client's subscription to a document list. Each connection delivers the whole list, then only changes. */
 
 import { Receiver, TRANSFER_BYTES_MAX } from '../session/client/receiver.ts'
-import type { DocumentSession, Followed, FollowState } from '../session/client/remote-types.ts'
-import type { Chunk, Subscribe, Subscribed, Update } from '../session/wire/frames.ts'
+import type { DocumentSession, Followed, FollowState, SubscribeRequest } from '../session/client/remote-types.ts'
+import type { Chunk, Subscribed, Update } from '../session/wire/frames.ts'
 import { type RefusalCode, SessionRefusal } from '../session/wire/refusal.ts'
 import { type ListedValue, type ListQuery, type PlainValue, writeListQuery } from './list-query.ts'
 import { decodeListUpdate, type ListUpdate } from './list-update.ts'
@@ -13,8 +13,6 @@ export interface RemoteListOptions {
   readonly prefix: string
   /** The fields, filter and order of the list. */
   readonly query: ListQuery
-  /** Whether the server supports lists. If not, the query is omitted, as it would make older servers disconnect. */
-  readonly isServed: () => boolean
 }
 
 /** The callbacks of a `RemoteList`. */
@@ -63,11 +61,11 @@ export class RemoteList<Value extends ListedValue = PlainValue> implements Follo
     return this.#refusal === undefined
   }
 
-  request(number: number): Subscribe {
-    const { prefix, query, isServed } = this.#asked
+  request(number: number): SubscribeRequest {
+    const { prefix, query } = this.#asked
     const nothing = { actor: '', from: { by: 'nothing' }, resume: undefined } as const
     const asked = { id: prefix, type: 'list', window: WINDOW_BYTES, ...nothing }
-    return { kind: 'subscribe', request: number, ...asked, ...(isServed() && { query: writeListQuery(query) }) }
+    return { kind: 'subscribe', request: number, ...asked, query: writeListQuery(query) }
   }
 
   begin(session: DocumentSession, { handle, window }: Subscribed): boolean {
@@ -81,7 +79,7 @@ export class RemoteList<Value extends ListedValue = PlainValue> implements Follo
     this.#session = undefined
     this.#handle = 0
     if (isWaking) return
-    // Clear the refusal: the next connection may accept the list, for example after a server upgrade.
+    // Clear the refusal: the next connection may accept the list.
     this.#refusal = undefined
     if (this.#state !== 'connecting') this.#become('connecting')
   }

@@ -19,7 +19,7 @@ test.each([
   session.unfollow(followed)
   session.disconnected()
   session.add(new Remote({ id: 'd', type: 'doc', actor, doc, make: () => doc, pending: () => pending }, {}))
-  connect('s', 4)
+  connect()
   expect(said.at(-1)).toMatchObject({ kind: 'subscribe', shortens })
   hear(subscribed(2))
   expect(said.flatMap((frame) => (frame.kind === 'changes' ? isShortBundle(frame.payload) : []))).toEqual([shortens])

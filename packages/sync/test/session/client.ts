@@ -8,6 +8,7 @@ import {
   type FollowedDocument,
   type FollowedEvents,
   type FollowedOptions,
+  protocolVersion,
   type ServerFrame,
 } from '../../src/index.ts'
 import { TestTime } from './host.ts'
@@ -17,7 +18,7 @@ export interface ConnectedClient<S extends FieldSpecs> {
   readonly followed: FollowedDocument<S>
   readonly said: ClientFrame[]
   hear(...frames: readonly ServerFrame[]): void
-  connect(storeId?: string, version?: number): void
+  connect(storeId?: string): void
   /** Lets time pass. */
   pass(ms: number): void
 }
@@ -49,14 +50,14 @@ export function connectedClient<S extends FieldSpecs>(
   const hear = (...frames: readonly ServerFrame[]): void => {
     for (const frame of frames) session.receive(encodeFrame(frame))
   }
-  const connect = (storeId = 's', version = 1): void => {
+  const connect = (storeId = 's'): void => {
     session.connected({
       send: (frame) => void said.push(decodeClientFrame(frame)),
       waitingBytes: 0,
       close() {},
       drop() {},
     })
-    hear({ ...welcome(storeId), version })
+    hear(welcome(storeId))
   }
   connect()
   return { session, followed, said, hear, connect, pass: (ms) => time.pass(ms) }
@@ -72,12 +73,13 @@ export const subscribed = (request: number): Extract<ServerFrame, { kind: 'subsc
   known: 0,
   knownCheck: 0,
   window: 1_048_576,
+  isLacking: false,
 })
 
 export const welcome = (storeId: string): Extract<ServerFrame, { kind: 'welcome' }> => ({
   kind: 'welcome',
-  version: 1,
-  features: 0,
+  version: protocolVersion,
+  subject: '',
   storeId,
   session: 'x',
   serverMicros: 0,

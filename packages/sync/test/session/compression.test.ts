@@ -117,31 +117,10 @@ describe('a packer', () => {
 })
 
 describe('a session', () => {
-  it.each([
-    [1, true, 1],
-    [2, true, 2],
-    [5, true, 5],
-    [9, true, 9],
-    [11, true, 10],
-    [2, false, 1],
-  ])('of a client that speaks up to %i, with a packer: %s, speaks %i', async (max, hasPacker, version) => {
-    const host = new TestHost(hasPacker ? { packer: packer() } : {})
-    const payload = new Uint8Array(4_000).fill(0x15)
-    host.payload = payload
-    const { say, heard, welcome } = await host.connect('t', max)
-    expect(welcome.version).toBe(version)
-    say(subscribe('d'))
-    await turn()
-    await turn()
-    const update = heard.find((frame) => frame.kind === 'update')
-    expect(update?.kind === 'update' && update.payload[0]).toBe(version >= 2 ? 0x1d : 0x15)
-    expect(update?.kind === 'update' && update.payload.length < 100).toBe(version >= 2)
-  })
-
-  it('of version 3 deflates for those who say that they take it', async () => {
+  it('deflates for those who say that they take it', async () => {
     const host = new TestHost({ packer: packer() })
     host.payload = new Uint8Array(4_000).fill(0x15)
-    const { say, heard } = await host.connect('t', 3)
+    const { say, heard } = await host.connect()
     say({ ...subscribe('one'), deflates: false }, { ...subscribe('other', 2), deflates: true })
     for (let i = 0; i < 4; i += 1) await turn()
     const first = heard.flatMap((frame) => (frame.kind === 'update' ? [frame.payload[0]] : []))
@@ -152,7 +131,7 @@ describe('a session', () => {
     const limits = { pendingBytesMax: 10_000, pendingTenantBytesMax: 10_000, batchBytesMax: 20_000 }
     const budgets = sessionBudgets({ ...new TestHost().limits, ...limits })
     const host = new TestHost({ limits, budgets, packer: packer() })
-    const { say, heard, closedWith } = await host.connect('t', 2)
+    const { say, heard, closedWith } = await host.connect()
     say(subscribe('d'))
     await turn()
     heard.splice(0)
@@ -175,7 +154,7 @@ describe('a session', () => {
     const limits = { pendingBytesMax: 10_000, pendingTenantBytesMax: 10_000 }
     const budgets = sessionBudgets({ ...new TestHost().limits, ...limits })
     const host = new TestHost({ limits, budgets, packer: packer() })
-    const { say, heard } = await host.connect('t', 2)
+    const { say, heard } = await host.connect()
     say(subscribe('d'))
     await turn()
     for (const [number, bytes] of [
@@ -201,7 +180,7 @@ describe('a session', () => {
   it('holds nothing for what cannot be inflated, and ends', async () => {
     const budgets = sessionBudgets(new TestHost().limits)
     const host = new TestHost({ budgets, packer: packer() })
-    const { say, closedWith } = await host.connect('t', 2)
+    const { say, closedWith } = await host.connect()
     say(subscribe('d'))
     await turn()
     say({ ...changes(1, 1, 0), payload: Uint8Array.of(0x1d, 100, 255, 255) } as ReturnType<typeof changes>)
@@ -211,7 +190,7 @@ describe('a session', () => {
   it('counts what it inflates as frames, so that little that becomes much comes less often', async () => {
     const limits = { framesBurstMax: 100, framesPerSecondMax: 1 }
     const host = new TestHost({ limits, packer: packer() })
-    const { say, closedWith } = await host.connect('t', 2)
+    const { say, closedWith } = await host.connect()
     say(subscribe('d'))
     await turn()
     const payload = packer().pack(new Uint8Array(inflatedFrameBytes * 50))

@@ -3,14 +3,13 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
+  decodeClientFrame,
   decodeServerFrame,
   encodeFrame,
   type Frame,
-  type ServerFrame,
   SessionRefusal,
   sessionLimits,
 } from '../../src/index.ts'
-import { readClientFrame } from '../../src/session/wire/frame-codec.ts'
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
 const batch = { handle: 7, batch: 3, tellReceived: true, restart: false }
@@ -21,6 +20,8 @@ const subscribe = {
   type: 'doc',
   actor: 'anna~AAAAAAAAAAAAAAAA',
   window: 65_536,
+  deflates: false,
+  shortens: false,
 } as const
 
 const subscribed = {
@@ -31,13 +32,14 @@ const subscribed = {
   version: 300,
   known: 5,
   knownCheck: 0xfedcba98,
+  isLacking: false,
   window: 65_536,
 } as const
 
 const fromClient: Readonly<Record<string, Frame>> = {
   hello: {
     kind: 'hello',
-    versions: [1, 2],
+    versions: [11, 11],
     features: 0,
     tenant: 'acme',
     node: 'anna',
@@ -60,10 +62,11 @@ const fromClient: Readonly<Record<string, Frame>> = {
         ['anna~AAAAAAAAAAAAAAAA', 5],
         ['béa~BBBBBBBBBBBBBBBB', 1],
       ],
+      owns: true,
     },
     resume: undefined,
   },
-  'subscribe of version 3': { ...subscribe, from: { by: 'nothing' }, resume: undefined, deflates: true },
+  'subscribe with compression': { ...subscribe, from: { by: 'nothing' }, resume: undefined, deflates: true },
   'subscribe to a list': {
     ...subscribe,
     id: 'card/',
@@ -89,18 +92,7 @@ const fromClient: Readonly<Record<string, Frame>> = {
 const fromServer: Readonly<Record<string, Frame>> = {
   welcome: {
     kind: 'welcome',
-    version: 1,
-    features: 0,
-    storeId: 'store',
-    session: 's1',
-    serverMicros: 1_800_000_000_000_000,
-    frameBytesMax: 262_144,
-    heartbeatMs: 30_000,
-  },
-  'welcome of version 4': {
-    kind: 'welcome',
-    version: 4,
-    features: 0,
+    version: 11,
     storeId: 'store',
     session: 's1',
     serverMicros: 1_800_000_000_000_000,
@@ -109,7 +101,7 @@ const fromServer: Readonly<Record<string, Frame>> = {
     subject: 'user:anna',
   },
   subscribed,
-  'subscribed of version 3': { ...subscribed, isLacking: true },
+  'subscribed to a server that lacks changes': { ...subscribed, isLacking: true },
   update: { kind: 'update', handle: 7, version: 301, payload: bytes(1, 2, 3) },
   chunk: {
     kind: 'chunk',
@@ -142,14 +134,13 @@ const fromServer: Readonly<Record<string, Frame>> = {
     ],
   },
   closed: { kind: 'closed', handle: 7, code: 'deleted', message: 'the document was deleted' },
-  // Only later versions have it, so it is apart from the others.
   access: {
     kind: 'access',
     handle: 7,
     role: 'commenter',
     fields: [{ name: 'comments', mayWrite: true }],
     reason: 'the document grants it to user:anna',
-  } as unknown as ServerFrame,
+  },
   listed: {
     kind: 'listed',
     isFirst: true,
@@ -159,7 +150,7 @@ const fromServer: Readonly<Record<string, Frame>> = {
       { id: 'notes/2', type: '', role: 'none' },
     ],
     refusal: '',
-  } as unknown as ServerFrame,
+  },
   authors: {
     kind: 'authors',
     handle: 7,
@@ -167,7 +158,7 @@ const fromServer: Readonly<Record<string, Frame>> = {
       { actor: 'phone~AAAAAAAAAAAAAAAA', first: 12, who: 'user:anna' },
       { actor: 'server~AAAAAAAAAAAAAAAA', first: 300, who: '' },
     ],
-  } as unknown as ServerFrame,
+  },
   event: {
     kind: 'event',
     handle: 7,
@@ -176,7 +167,7 @@ const fromServer: Readonly<Record<string, Frame>> = {
     node: 'ben',
     who: 'user:ben',
     payload: bytes(123, 125),
-  } as unknown as ServerFrame,
+  },
   dropped: {
     kind: 'dropped',
     handle: 7,
@@ -184,7 +175,7 @@ const fromServer: Readonly<Record<string, Frame>> = {
     code: 'rate_limited',
     message: 'too many',
     retryAfterMs: 10,
-  } as unknown as ServerFrame,
+  },
   extension: { kind: 'extension', handle: 7, channel: 2, payload: bytes(3) },
   goodbye: { kind: 'goodbye', code: 'shutting_down', message: 'the server stops', retryAfterMs: 0, windowMs: 5_000 },
   pong: { kind: 'pong', nonce: 42 },
@@ -207,13 +198,13 @@ describe('golden frames', () => {
   })
 
   it.each(Object.entries(fromClient))('%s is read again', (_, frame) => {
-    expect(plain(readClientFrame(encodeFrame(frame)))).toEqual(plain(frame))
+    expect(plain(decodeClientFrame(encodeFrame(frame)))).toEqual(plain(frame))
     expect(code(() => decodeServerFrame(encodeFrame(frame)))).toBe(frame.kind === 'ping' ? undefined : 'malformed')
   })
 
   it.each(Object.entries(fromServer))('%s is read again', (_, frame) => {
     expect(plain(decodeServerFrame(encodeFrame(frame)))).toEqual(plain(frame))
-    expect(code(() => readClientFrame(encodeFrame(frame)))).toBe(frame.kind === 'pong' ? undefined : 'malformed')
+    expect(code(() => decodeClientFrame(encodeFrame(frame)))).toBe(frame.kind === 'pong' ? undefined : 'malformed')
   })
 })
 
@@ -250,7 +241,7 @@ describe('damaged frames', () => {
       fc.property(damage, ([frame, edits, cut]) => {
         const damaged = frame.slice(0, cut ?? frame.length)
         for (const [at, value] of edits) if (at < damaged.length) damaged[at] = value
-        for (const decode of [readClientFrame, decodeServerFrame]) {
+        for (const decode of [decodeClientFrame, decodeServerFrame]) {
           let read: Frame | undefined
           expect(['malformed', undefined]).toContain(code(() => (read = decode(damaged))))
           if (read !== undefined) expect(hex(encodeFrame(read))).toBe(hex(damaged))
@@ -260,18 +251,18 @@ describe('damaged frames', () => {
     )
   })
 
-  it.each([true, false, undefined])('a vector says whether its client owned the document: %s', (owns) => {
+  it.each([true, false])('a vector says whether its client owned the document: %s', (owns) => {
     const from = { by: 'vector', incarnation: 'life', entries: [], owns } as const
     const frame = encodeFrame({ ...subscribe, from, resume: undefined })
-    expect(hex(frame)).toContain(owns === undefined ? '02046c6966650000' : `04046c696665000${Number(owns)}00`)
-    expect(readClientFrame(frame)).toEqual({ ...subscribe, from })
+    expect(hex(frame)).toContain(`02046c696665000${Number(owns)}00`)
+    expect(decodeClientFrame(frame)).toEqual({ ...subscribe, from })
   })
 
   it('a vector that announces more than there is costs nothing', () => {
     const frame = encodeFrame(fromClient['subscribe from a vector'] as Frame)
     const at = hex(frame).indexOf('046c69666502') / 2 + 5
     const lie = Uint8Array.from([...frame.slice(0, at), 0xff, 0xff, 0xff, 0xff, 0x7f, ...frame.slice(at + 1)])
-    expect(code(() => readClientFrame(lie))).toBe('malformed')
+    expect(code(() => decodeClientFrame(lie))).toBe('malformed')
     expect(sessionLimits.frameBytesMax).toBe(262_144)
   })
 })

@@ -7,8 +7,9 @@ import {
   Feed,
   type HostedDocument,
   type Link,
-  type Packer,
+  Packer,
   PresenceBoard,
+  protocolVersion,
   type Scheduler,
   type ServerFrame,
   ServerSession,
@@ -88,7 +89,7 @@ export class TestHost {
   readonly time = new TestTime()
   readonly limits: SessionLimits
   readonly #budgets: SessionBudgets | undefined
-  readonly #packer: Packer | undefined
+  readonly #packer: Packer
   readonly #documents = new Map<string, HostedDocument>()
   readonly submitted: Submitted[] = []
   /** What a subscriber lacks, of every document. */
@@ -100,7 +101,7 @@ export class TestHost {
   #sessions = 0
 
   constructor({ limits, budgets, packer }: TestHostOptions = {}) {
-    this.#packer = packer
+    this.#packer = packer ?? new Packer({ deflate: (bytes) => bytes, inflate: (bytes) => bytes })
     this.limits = { ...sessionLimits, ...limits }
     this.#budgets = budgets
   }
@@ -131,7 +132,7 @@ export class TestHost {
   }
 
   /** A connection that said hello and was welcomed. */
-  async connect(tenant = 't', version = 1): Promise<TestSession> {
+  async connect(tenant = 't'): Promise<TestSession> {
     const heard: ServerFrame[] = []
     let code: number | undefined
     let waitingBytes = 0
@@ -164,13 +165,21 @@ export class TestHost {
       scheduler: this.time,
       name: `session-${this.#sessions}`,
       limits: this.limits,
-      ...(this.#packer === undefined ? {} : { packer: this.#packer }),
+      packer: this.#packer,
       ...(this.#budgets === undefined ? {} : { budgets: this.#budgets }),
     })
     const say = (...frames: ClientFrame[]): void => {
       for (const frame of frames) session.receive(encodeFrame(frame))
     }
-    say({ kind: 'hello', versions: [1, version], features: 0, tenant, node: 'n', credential: '', agent: 'a' })
+    say({
+      kind: 'hello',
+      versions: [protocolVersion, protocolVersion],
+      features: 0,
+      tenant,
+      node: 'n',
+      credential: '',
+      agent: 'a',
+    })
     await turn()
     const [welcome] = heard.splice(0) as [Welcome]
     return { session, welcome, heard, say, closedWith: () => code, submitted: this.submitted }
@@ -186,6 +195,8 @@ export const subscribe = (id: string, request = 1): ClientFrame => ({
   window: 0,
   from: { by: 'nothing' },
   resume: undefined,
+  deflates: false,
+  shortens: false,
 })
 
 export const changes = (handle: number, batch: number, bytes: number, restart = false): ClientFrame => ({

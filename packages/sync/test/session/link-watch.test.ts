@@ -1,6 +1,6 @@
 /** How soon a connection that died without a word is found out, and what is not taken for one. */
 import { expect, it } from 'vitest'
-import { type ClientFrame, ClientSession, decodeClientFrame, encodeFrame } from '../../src/index.ts'
+import { type ClientFrame, ClientSession, decodeClientFrame, encodeFrame, protocolVersion } from '../../src/index.ts'
 import { TestTime } from './host.ts'
 
 const HEARTBEAT_MS = 30_000
@@ -27,7 +27,7 @@ function connection() {
     },
   })
   const store = { storeId: 's', session: 'one', serverMicros: 0, frameBytesMax: 262_144, heartbeatMs: HEARTBEAT_MS }
-  session.receive(encodeFrame({ kind: 'welcome', version: 1, features: 0, ...store }))
+  session.receive(encodeFrame({ kind: 'welcome', version: protocolVersion, subject: '', ...store }))
   return { time, session, line }
 }
 

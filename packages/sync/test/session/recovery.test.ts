@@ -53,10 +53,11 @@ describe('a server whose log is shorter than it was', () => {
   it('is told what should be there, and not where its log was', () => {
     const { hear, asked } = device()
     hear(subscribed(1))
+    // Without what only this device has.
+    const entries = [[testActor('anna').id, 1]]
     expect(asked()).toEqual([
-      { by: 'position', storeId: 's', incarnation: 'life', version: 5 },
-      // Without what only this device has.
-      { by: 'vector', incarnation: 'life', entries: [[testActor('anna').id, 1]] },
+      { by: 'position', storeId: 's', incarnation: 'life', version: 5, entries },
+      { by: 'vector', incarnation: 'life', entries, owns: true },
     ])
   })
 })
@@ -71,24 +72,6 @@ test('a position of before is not used once the log went back, though the connec
   session.disconnected()
   connect()
   expect(asked().at(-1)).toMatchObject({ by: 'position', version: 2 })
-})
-
-describe('a server of the version before', () => {
-  it('is offered less by who cannot inflate what it sends', () => {
-    const { session, said, hear, connect } = device()
-    session.disconnected()
-    said.length = 0
-    connect('s', 2)
-    session.disconnected()
-    connect('s', 1)
-    const offered = said.flatMap((frame) => (frame.kind === 'hello' ? [frame.versions] : []))
-    expect(offered).toEqual([
-      [1, 10],
-      [1, 1],
-    ])
-    hear(subscribed(2))
-    expect(session.online).toBe(true)
-  })
 })
 
 describe('a server that lacks something', () => {

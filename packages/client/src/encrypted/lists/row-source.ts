@@ -1,7 +1,6 @@
 /** Keeps one person's rows of a collection up to date. The server is asked only for ids and revisions. */
 import type { FieldSpecs } from '@joinery/core'
 import type { ListUpdate, RemoteList } from '@joinery/sync'
-import { supports } from '@joinery/sync/internal'
 import { Listeners } from '../../common/listeners.ts'
 import type { Document, Documents } from '../../document/documents.ts'
 import type { ListRequest } from '../../lists/device-lists.ts'
@@ -119,7 +118,7 @@ export class RowSource {
     } else if (this.#isLoaded && this.#remote === undefined) {
       const query = { fields: { [REVISION]: 0 } }
       this.#remote = new this.#options.RemoteList(
-        { prefix: this.#options.prefix, query, isServed: () => supports(session.welcome, 'lists') },
+        { prefix: this.#options.prefix, query },
         { onUpdate: (update) => this.#take(update), onStatus: () => this.#readSoon() },
       )
       session.add(this.#remote)

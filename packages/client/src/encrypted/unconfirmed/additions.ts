@@ -36,7 +36,7 @@ function isDraft(root: Carrier, { reference }: Header): boolean {
   return entries.length > 0 && !entries.some((key) => key.includes(`.${reference}`))
 }
 
-/** Release 0.3.0 would take a draft of its own person from a peer, and report a conflict. */
+/** Whether a change adds a draft, which must not be passed to peers. */
 export function addsDraft({ root, actor }: CarrierDoc, change: ChangeRecord): boolean {
   return piecesIn(mapWritesIn(change, actor)).some(([key, value]) => {
     const header = key === idOf(key) && readHeader(key + value)

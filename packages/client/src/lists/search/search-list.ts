@@ -2,7 +2,7 @@
 import { isSameJson, type JsonValue } from '@joinery/core'
 import { fieldTypesOf } from '@joinery/core/internal'
 import { type ListedValue, type ListUpdate, RemoteList } from '@joinery/sync'
-import { supports, warningsOfPaths } from '@joinery/sync/internal'
+import { warningsOfPaths } from '@joinery/sync/internal'
 import { partsOf } from '../../client/parts.ts'
 import { Watched } from '../../common/listeners.ts'
 import { refusalOfKey } from '../../document/refused-key.ts'
@@ -51,9 +51,8 @@ export class SearchList implements AnyList {
       this.#resolve = resolve
     })
     if (!deviceLists.get(partsOf(client).documents)?.covers(prefix)) {
-      const isServed = (): boolean => supports(session.welcome, 'search')
       this.#remote = new RemoteList<ListedValue>(
-        { prefix, query: { ...query, search: { text, in: searched } }, isServed },
+        { prefix, query: { ...query, search: { text, in: searched } } },
         { onUpdate: (update) => this.#take(update), onStatus: () => this.#choose() },
       )
       session.add(this.#remote)
@@ -89,16 +88,11 @@ export class SearchList implements AnyList {
     this.#watched.clear()
   }
 
-  /** Whether the server is connected, but does not search. It also refuses an invalid query like this. */
-  get #isUnserved(): boolean {
-    const { welcome } = this.#request.source.context.session
-    return (welcome !== undefined && !supports(welcome, 'search')) || this.#remote?.refusal?.code === 'malformed'
-  }
-
   #choose(): void {
     const remote = this.#remote
     const isOffline = remote?.state === 'connecting' && this.#request.source.context.session.welcome === undefined
-    const isFinal = remote === undefined || this.#isUnserved
+    // A server that does not search refuses the list as `malformed`.
+    const isFinal = remote === undefined || remote.refusal?.code === 'malformed'
     if (isFinal || isOffline) {
       if (this.#device?.isFinal !== isFinal) this.#leaveDevice()
       this.#device ??= { stop: this.#startDevice(isFinal), isFinal }

@@ -1,7 +1,6 @@
 /** Recognizes the frames that a client sends even while its user does nothing. */
 import { createHash } from 'node:crypto'
-import { kinds, SessionRefusal, sessionLimits } from '@joinery/sync'
-import { readClientFrame } from '@joinery/sync/internal'
+import { decodeClientFrame, kinds, SessionRefusal, sessionLimits } from '@joinery/sync'
 
 const ROUTINE: ReadonlySet<number | undefined> = new Set([kinds.ping, kinds.pong, kinds.auth, kinds.credit])
 
@@ -22,9 +21,9 @@ export class KeepAlives {
 }
 
 /** Returns undefined for a malformed frame, which the session reports. */
-export function peekFrame(bytes: Uint8Array): ReturnType<typeof readClientFrame> | undefined {
+export function peekFrame(bytes: Uint8Array): ReturnType<typeof decodeClientFrame> | undefined {
   try {
-    return readClientFrame(bytes)
+    return decodeClientFrame(bytes)
   } catch (error) {
     if (error instanceof SessionRefusal) return undefined
     throw error

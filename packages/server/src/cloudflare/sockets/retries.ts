@@ -1,10 +1,10 @@
 /** Tracks the refusals that a client retries periodically, but not while it is parked. */
-import { decodeServerFrame, kinds, quotaExceeded, sessionLimits } from '@joinery/sync'
+import { decodeServerFrame, kinds, sessionLimits } from '@joinery/sync'
 import { tooFastMessage } from '../../features/quotas/feature.ts'
 import { peekFrame } from './keep-alives.ts'
 
 const RESPONSES: ReadonlySet<number | undefined> = new Set([kinds.subscribed, kinds.refused, kinds.closed, kinds.ack])
-const RETRIED_EDITS: ReadonlySet<string> = new Set([quotaExceeded, 'missing_dependencies'])
+const RETRIED_EDITS: ReadonlySet<string> = new Set(['quota_exceeded', 'missing_dependencies'])
 /** Edits count as activity only once they are acknowledged. */
 const UNCOUNTED: ReadonlySet<number | undefined> = new Set([kinds.changes, kinds.upload, kinds.unsubscribe])
 const ALWAYS_DUE = -1

@@ -1,6 +1,6 @@
 /** Limits the storage, connections and operations of each tenant. */
 
-import { quotaExceeded, SessionRefusal } from '@joinery/sync'
+import { SessionRefusal } from '@joinery/sync'
 import type { Feature } from '../../feature.ts'
 import type { Quotas } from './open-quotas.ts'
 import { countOperations, countRequest } from './rate-limit.ts'
@@ -13,7 +13,7 @@ const WAIT_MS_MAX = 5_000
 export const tooFastMessage = 'the tenant exceeded its operations-per-second limit'
 
 function tooFast(waitMs: number): SessionRefusal {
-  const code = waitMs > WAIT_MS_MAX ? quotaExceeded : 'rate_limited'
+  const code = waitMs > WAIT_MS_MAX ? 'quota_exceeded' : 'rate_limited'
   const retryAfterMs = Math.min(waitMs, WAIT_MS_MAX)
   return new SessionRefusal(code, tooFastMessage, { retryAfterMs })
 }

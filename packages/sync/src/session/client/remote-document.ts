@@ -5,13 +5,11 @@
 
 import { CoreError, encodeBundle, ShortBundleReader, ShortBundleWriter } from '@joinery/core'
 import type { EventFrame } from '../wire/event-frames.ts'
-import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribe, Subscribed, Update } from '../wire/frames.ts'
+import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
 import { recoveryBytesMax, vectorEntriesMax } from '../wire/limits.ts'
-import { quotaExceeded, type RefusalCode, refusalOf, SessionRefusal } from '../wire/refusal.ts'
+import { type RefusalCode, refusalOf, SessionRefusal } from '../wire/refusal.ts'
 import type { AccessState } from '../wire/roles.ts'
-import { everythingAllowed } from '../wire/roles.ts'
-import { protocolVersions, supports } from '../wire/versions.ts'
 import { LogPosition } from './log-position.ts'
 import { compareHistory } from './own-history.ts'
 import { PartialDocument } from './partial-document.ts'
@@ -23,6 +21,7 @@ import type {
   LocalDocument,
   Position,
   RemoteOptions,
+  SubscribeRequest,
 } from './remote-types.ts'
 import { type Outgoing, SendWindow } from './send-window.ts'
 import { Sender } from './sender.ts'
@@ -57,6 +56,8 @@ export class BareRemote {
   readonly #short: ShortBundles | undefined
   #subscription: Subscription | undefined
   #standing: Standing = { state: 'connecting' }
+  /** Whether the last known role is `owner`. Whoever has been told none has created the document. */
+  #owns = true
   #incarnationThere = ''
   #isLost = false
   /** How much of the local actor's history the server had when the subscription began. */
@@ -162,7 +163,7 @@ export class BareRemote {
   }
 
   /** Builds the `subscribe` frame for a new connection. */
-  request(number: number, storeId: string, version = 0): Subscribe {
+  request(number: number, storeId: string): SubscribeRequest {
     const { id, type, actor, windowBytes = WINDOW_BYTES } = this.options
     return {
       kind: 'subscribe',
@@ -171,12 +172,12 @@ export class BareRemote {
       type,
       actor: actor.id,
       window: windowBytes,
-      from: this.#from(storeId, version),
+      from: this.#from(storeId),
       resume: this.#receiver.resume,
     }
   }
 
-  #from(storeId: string, version: number): From {
+  #from(storeId: string): From {
     const position = this.#log.at(storeId)
     if (this.#doc === undefined) {
       if (position === undefined) this.#partial.take()
@@ -184,8 +185,8 @@ export class BareRemote {
     }
     const entries = [...(this.options.stored?.version() ?? this.#doc.version()).entries()]
     if (entries.length > vectorEntriesMax) return position ?? { by: 'nothing' }
-    if (position !== undefined) return version >= protocolVersions.comparing ? { ...position, entries } : position
-    const owns = version >= protocolVersions.owning ? this.options.stored?.owns?.() : undefined
+    if (position !== undefined) return { ...position, entries }
+    const owns = this.options.stored?.owns?.() ?? this.#owns
     return { by: 'vector', incarnation: this.#doc.incarnation, entries, owns }
   }
 
@@ -201,14 +202,12 @@ export class BareRemote {
     if (this.#doc !== undefined && this.#log.wentBack(session.storeId, frame.version)) return false
     this.#subscription = { session, handle: frame.handle, isSynced: false }
     this.#signals.begin(session, frame.handle)
-    // Servers before version 4 send no `access` frame.
-    if (!supports(session.welcome, 'permitting')) this.#events.onAccess?.(everythingAllowed)
     this.#incarnationThere = frame.incarnation
     this.#known = frame
     this.#receiver.begin(frame.window, this.#short)
     this.#sender.begin(session, frame.handle)
     if (this.#doc !== undefined && frame.incarnation !== '' && frame.incarnation !== this.#doc.incarnation) {
-      this.#isLost = frame.isLacking === true || this.#log.isLacking
+      this.#isLost = frame.isLacking || this.#log.isLacking
       this.fail('incarnation_mismatch', 'the document was replaced on the server')
       return true
     }
@@ -216,7 +215,7 @@ export class BareRemote {
       this.#doc = this.options.make([])
     }
     if (this.#doc !== undefined) this.#greet(this.#doc)
-    this.#log.isLacking = frame.isLacking === true && this.#recover()
+    this.#log.isLacking = frame.isLacking && this.#recover()
     this.#sender.flush()
     return true
   }
@@ -357,6 +356,7 @@ export class BareRemote {
 
   /** Handles an `access` frame. */
   permitted({ role, fields, reason, lacking }: AccessState): void {
+    this.#owns = role === 'owner'
     this.#events.onAccess?.({ role, fields, reason, lacking })
   }
 
@@ -402,7 +402,7 @@ export class BareRemote {
       if (this.#standing.state === 'refused') this.#standing.of = 'changes'
       return
     }
-    this.#sender.hold(retryAfterMs, code === quotaExceeded)
+    this.#sender.hold(retryAfterMs, code === 'quota_exceeded')
     this.#events.onHeld?.(new SessionRefusal(code as RefusalCode, message, { retryAfterMs }))
   }
 

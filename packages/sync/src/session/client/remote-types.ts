@@ -14,6 +14,7 @@ import type {
   Subscribe,
   Subscribed,
   Update,
+  Welcome,
 } from '../wire/frames.ts'
 import type { RefusalCode, SessionRefusal } from '../wire/refusal.ts'
 import type { AccessState } from '../wire/roles.ts'
@@ -25,12 +26,10 @@ export interface DocumentSession {
   readonly storeId: string
   /** The size of the largest frame that the server accepts. */
   readonly frameBytesMax: number
-  /** Present if the server accepts deflated payloads. */
+  /** Present if payloads are compressed. */
   readonly packer: Packer | undefined
-  /** Whether the server accepts short (delta-encoded) bundles. */
-  readonly shortens: boolean
-  /** The server's `welcome` frame, which holds the negotiated protocol version. */
-  readonly welcome?: { readonly version: number } | undefined
+  /** The server's `welcome` frame on the current connection. */
+  readonly welcome?: Welcome | undefined
   /** Whether the server has parked the connection. Sending a frame wakes it. */
   readonly isParked?: boolean
   /** Encodes and sends a frame. */
@@ -87,9 +86,9 @@ export interface StoredThere {
   version(): VersionVector
   /** Returns a snapshot of the stored changes, or undefined if none is available or the server refuses it. */
   snapshot(): Uint8Array | undefined
-  /** Returns the stored changes unmerged, for when unknown types prevent taking a snapshot. Added in protocol 6. */
+  /** Returns the stored changes unmerged, for when unknown types prevent taking a snapshot. */
   history?(): readonly Uint8Array[] | undefined
-  /** Whether the server last reported this client's role as `owner`. Since protocol version 7. */
+  /** Whether the server last reported this client's role as `owner`. */
   owns?(): boolean
 }
 
@@ -119,6 +118,9 @@ export interface FollowedEvents {
   onUpdate?: (payload: Uint8Array, position: Position) => void
 }
 
+/** A `subscribe` frame without the members that the session adds. */
+export type SubscribeRequest = Omit<Subscribe, 'deflates' | 'shortens'>
+
 /** A document or document list that a session keeps up to date across connections. */
 export interface Followed {
   /** Identifies the document or list. At most one subscribe request per `id` is in flight at a time. */
@@ -131,8 +133,8 @@ export interface Followed {
   readonly hasUnsent?: boolean
   /** Set to false to ask for whole bundles instead of short (delta-encoded) ones. */
   readonly shortens?: boolean
-  /** Builds the `subscribe` frame. `version` is the negotiated protocol version. */
-  request(number: number, storeId: string, version?: number): Subscribe
+  /** Builds the `subscribe` frame. */
+  request(number: number, storeId: string): SubscribeRequest
   /** Handles the `subscribed` frame. Returns false if the session must subscribe again. */
   begin(session: DocumentSession, frame: Subscribed): boolean
   /** Called when the connection is lost or the subscription ends. With `isWaking`, the state must not change. */

@@ -62,7 +62,7 @@ export class Sender {
     const { pending, maySend, short } = this.#options
     const bytesMax = session.frameBytesMax - frameOverheadBytes
     while (this.#uploading === 0 && (maySend() || this.window.hasRecovery)) {
-      if (short && session.shortens) this.#shortener ??= new short.Writer()
+      if (short) this.#shortener ??= new short.Writer()
       const batch = this.window.next(pending(), bytesMax, session.nowMs(), this.#shortener)
       if (batch === undefined) return
       const { number, restart } = batch

@@ -1,6 +1,5 @@
 /** Presence and one-off events of a document. A server that parks forgets both, so the client carries them over. */
 import type { Peers } from '../wire/frames.ts'
-import { supports } from '../wire/versions.ts'
 import type { DocumentSession, FollowedEvents } from './remote-types.ts'
 
 /** After waking, a peer that has not sent its presence again within this time has left. */
@@ -55,7 +54,6 @@ export class Signals {
   }
 
   broadcast(id: string, payload: Uint8Array): void {
-    if (!supports(this.#session?.welcome, 'events')) return
     this.unanswered.set(id, payload)
     if (this.#handle) this.#session?.send({ kind: 'broadcast', handle: this.#handle, id, payload })
   }

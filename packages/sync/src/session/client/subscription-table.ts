@@ -5,7 +5,6 @@ import type { ExtensionFrame } from '../wire/extension-frames.ts'
 import type { Access, Ack, Authors, Chunk, Closed, Peers, Refused, Subscribed, Synced, Update } from '../wire/frames.ts'
 import type { Link } from '../wire/link.ts'
 import type { RefusalCode } from '../wire/refusal.ts'
-import { protocolVersions } from '../wire/versions.ts'
 import type { DocumentSession, Followed } from './remote-types.ts'
 import type { SyncSessionOptions } from './session-options.ts'
 import { Uploads } from './uploads.ts'
@@ -49,13 +48,10 @@ export class SubscriptionTable {
     }
     this.#requestNumber += 1
     this.#requests.set(this.#requestNumber, document)
-    const version = this.#session.welcome?.version ?? 0
-    const request = document.request(this.#requestNumber, this.#session.storeId, version)
-    const isAsked = version >= protocolVersions.recovering
     this.#session.send({
-      ...request,
-      ...(isAsked && { deflates: this.#options.packer !== undefined }),
-      ...(this.#session.shortens && { shortens: document.shortens ?? true }),
+      ...document.request(this.#requestNumber, this.#session.storeId),
+      deflates: this.#options.packer !== undefined,
+      shortens: document.shortens ?? true,
     })
   }
 

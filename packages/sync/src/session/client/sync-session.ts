@@ -5,15 +5,19 @@
 
 import { backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'
-import type { EventFrame } from '../wire/event-frames.ts'
-import type { ExtensionFrame } from '../wire/extension-frames.ts'
-import { decodeAnyServerFrame, encodeFrame } from '../wire/frame-codec.ts'
-import type { Changes, Frame, Goodbye, LaterServerFrame, ServerFrame, Welcome } from '../wire/frames.ts'
-import { credentialBytesMax, longCredentialBytesMax, welcomeMsMax } from '../wire/limits.ts'
+import { decodeServerFrame, encodeFrame } from '../wire/frame-codec.ts'
+import {
+  type Changes,
+  type Frame,
+  type Goodbye,
+  protocolVersion,
+  type ServerFrame,
+  type Welcome,
+} from '../wire/frames.ts'
+import { welcomeMsMax } from '../wire/limits.ts'
 import type { Link } from '../wire/link.ts'
 import { parkKind, wakeKind } from '../wire/parking.ts'
 import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
-import { protocolVersions, supports } from '../wire/versions.ts'
 import { helloFrames } from './hello.ts'
 import { advance, type LinkState } from './link-state.ts'
 import { LinkWatch } from './link-watch.ts'
@@ -28,8 +32,6 @@ export class SyncSession implements DocumentSession {
   readonly #options: SyncSessionOptions
   readonly #table: SubscriptionTable
   #state: LinkState = { phase: 'offline' }
-  /** The newest protocol version that this client offers. */
-  #newest: number = protocolVersions.revisions
   #goodbye: Goodbye | undefined
   #failures = 0
   #watch: LinkWatch | undefined
@@ -56,12 +58,6 @@ export class SyncSession implements DocumentSession {
     return this.online && this.#state.phase !== 'online'
   }
 
-  /** The maximum credential size on the current connection or, if disconnected, in the newest protocol version. */
-  get credentialBytesMax(): number {
-    const version = this.welcome?.version ?? this.#newest
-    return version < protocolVersions.longCredentials ? credentialBytesMax : longCredentialBytesMax
-  }
-
   /** Why the server ended the last connection. */
   get goodbye(): Goodbye | undefined {
     return this.#goodbye
@@ -77,14 +73,9 @@ export class SyncSession implements DocumentSession {
     return this.welcome?.storeId ?? ''
   }
 
-  /** Present if the server accepts deflated payloads. */
+  /** Present if payloads are compressed. */
   get packer(): Packer | undefined {
-    return supports(this.welcome, 'deflating') ? this.#options.packer : undefined
-  }
-
-  /** Whether the server accepts short (delta-encoded) bundles. */
-  get shortens(): boolean {
-    return supports(this.welcome, 'shortening')
+    return this.#options.packer
   }
 
   /** The size of the largest frame that the server accepts; 0 while offline. */
@@ -162,7 +153,7 @@ export class SyncSession implements DocumentSession {
   }
 
   #hello(): void {
-    for (const frame of helloFrames(this.#options, this.#newest)) this.send(frame)
+    for (const frame of helloFrames(this.#options)) this.send(frame)
   }
 
   /** Pings the server, and drops the connection if there is no prompt reply. */
@@ -187,7 +178,7 @@ export class SyncSession implements DocumentSession {
     try {
       if (bytes[0] === wakeKind) this.#wake()
       else if (bytes[0] === parkKind || (this.#isAsleep && bytes.length === 0)) this.#parked()
-      else this.#take(decodeAnyServerFrame(bytes), bytes.length)
+      else this.#take(decodeServerFrame(bytes), bytes.length)
     } catch (error) {
       this.#options.onFault?.(error)
       this.#state.link?.close(1002)
@@ -201,13 +192,13 @@ export class SyncSession implements DocumentSession {
     for (const document of this.#table.documents) document.parked?.()
   }
 
-  #take(frame: ServerFrame | LaterServerFrame | EventFrame | ExtensionFrame, size: number): void {
+  #take(frame: ServerFrame, size: number): void {
     switch (frame.kind) {
       case 'welcome':
         this.#greeted(frame)
         break
       case 'goodbye':
-        this.#goodbye = frame
+        this.#goodbye = withAdvice(frame)
         break
       case 'ping':
         this.send({ kind: 'pong', nonce: frame.nonce })
@@ -233,16 +224,9 @@ export class SyncSession implements DocumentSession {
       // Wake up only now, so that listeners cannot send frames with the old handles.
       this.#state = advance(this.#state, 'online')
     } else if (this.online) throw new SessionRefusal('malformed', 'duplicate welcome frame')
-    if (welcome.version > this.#newest) throw new SessionRefusal('unsupported_version', 'unsupported protocol version')
-    if (welcome.version === protocolVersions.deflating && this.#options.packer === undefined) {
-      // Version 2 requires compression, which this client lacks. Reconnect and offer only version 1.
-      this.#newest = protocolVersions.oldest
-      this.#state.link?.drop()
-      return
-    }
+    if (welcome.version !== protocolVersion) throw new SessionRefusal('malformed', 'unexpected protocol version')
     const asked = this.#options.subject
-    const subject =
-      typeof asked !== 'function' ? asked : welcome.subject === undefined ? undefined : asked(welcome.subject)
+    const subject = typeof asked === 'function' ? asked(welcome.subject) : asked
     if (typeof subject === 'object') {
       const { link } = this.#state
       void subject.then(() => this.#state.link === link && !this.online && this.#greeted(welcome))
@@ -296,5 +280,11 @@ export class SyncSession implements DocumentSession {
   }
 }
 
-/** Refusal codes after which reconnecting will not help. */
-const FINAL: ReadonlySet<string> = new Set<RefusalCode>(['unauthenticated', 'permission_denied', 'unsupported_version'])
+/** Refusal codes after which reconnecting will not help. A server of another version may be replaced at any time. */
+const FINAL: ReadonlySet<string> = new Set<RefusalCode>(['unauthenticated', 'permission_denied'])
+
+/** Servers before version 11 name their versions, but not what to upgrade. */
+function withAdvice(goodbye: Goodbye): Goodbye {
+  if (!goodbye.message.startsWith('expected protocol version')) return goodbye
+  return { ...goodbye, message: `the server is too old for this client (${goodbye.message}): upgrade the server` }
+}

@@ -8,12 +8,12 @@ export interface AccessWatchOptions {
   readonly access: HostedAccess
   /** Returns the subscriber's current identity. A renewed token may have different groups. */
   readonly principal: () => Principal | undefined
-  /** Sends the access state to the client. Undefined for clients that do not support `access` frames. */
-  readonly tell: ((state: AccessState) => void) | undefined
+  /** Sends the access state to the client. */
+  readonly tell: (state: AccessState) => void
   /** Called when the subscriber is no longer allowed to publish presence. */
   readonly hide: () => void
   readonly end: (code: RefusalCode, message: string) => void
-  /** Waits for lost changes to be restored. Set if the subscriber has those changes and supports loss notices. */
+  /** Waits for lost changes to be restored. Set if the subscriber has those changes. */
   readonly whenBack?: Opened['whenBack']
 }
 
@@ -47,13 +47,11 @@ export class AccessWatch {
   /** Sends the initial access state, which may have changed since the document was opened. */
   begin(): void {
     this.#state = this.#read()
-    if (this.#state.role === 'none') this.#apply()
-    // Clients that do not support `access` frames learn of restrictions only when an edit is refused.
-    else this.#tell()
+    this.#apply()
   }
 
   #tell(): void {
-    this.#options.tell?.(this.#endWait === undefined ? this.#state : { ...this.#state, lacking: LACKING })
+    this.#options.tell(this.#endWait === undefined ? this.#state : { ...this.#state, lacking: LACKING })
   }
 
   #read(): AccessState {
@@ -75,9 +73,7 @@ export class AccessWatch {
   }
 
   #apply(): void {
-    const { tell, end } = this.#options
-    if (this.#state.role === 'none') end('permission_denied', this.#state.reason)
-    else if (tell === undefined) end('unavailable', 'your access has changed: subscribe again')
+    if (this.#state.role === 'none') this.#options.end('permission_denied', this.#state.reason)
     else this.#tell()
   }
 

@@ -21,7 +21,7 @@ export interface BatchOwner {
   /** Budget for bytes received but not yet stored, shared by all connections. */
   readonly pending: Budget
   /** Present if the client may send deflated payloads. */
-  readonly packer: Packer | undefined
+  readonly packer: Packer
   /** Reports the number of bytes inflated for this client. */
   inflated(bytes: number): void
   send(frame: Frame): void
@@ -131,7 +131,6 @@ export class Batches {
 
   /** Returns the size of a payload after inflating. Throws `SessionRefusal`. */
   #lengthOf(payload: Uint8Array): number {
-    if (this.#owner.packer === undefined) return payload.length
     const length = unpackedLength(payload)
     const { batchBytesMax } = this.#owner.limits
     if (length <= batchBytesMax) return length
@@ -142,7 +141,7 @@ export class Batches {
   #unpacked({ release }: SentBatch, payload: Uint8Array): Uint8Array {
     const { packer, limits } = this.#owner
     try {
-      const bytes = packer?.unpack(payload, limits.batchBytesMax) ?? payload
+      const bytes = packer.unpack(payload, limits.batchBytesMax)
       if (bytes !== payload) this.#owner.inflated(bytes.length)
       return bytes
     } catch (error) {
@@ -243,7 +242,7 @@ export class Batches {
 
   /** Refuses a batch and returns true if its inflated size is too large. Throws `SessionRefusal` if malformed. */
   #isTooLarge(sent: SentBatch, bytes: Uint8Array): boolean {
-    const length = this.#owner.packer === undefined ? bytes.length : unpackedLength(bytes)
+    const length = unpackedLength(bytes)
     if (length <= this.#owner.limits.batchBytesMax) return false
     this.#refuse(sent, this.#tooLarge(length))
     return true

@@ -19,9 +19,7 @@ export interface ChannelOwner {
   /** The limits in effect for sync connections. */
   readonly limits: SessionLimits
   /** Present if the client accepts deflated payloads. */
-  readonly packer: Packer | undefined
-  /** Whether the client sends a version vector with its position, so that the server can detect a store rollback. */
-  readonly comparesPositions?: boolean
+  readonly packer: Packer
   /** Called when the channel has a frame to send. */
   ready(channel: Channel): void
   /** Reports the size of a catch-up payload that was built for the subscriber. */
@@ -204,8 +202,7 @@ export class Channel implements Follower {
 
   /** Deflates a payload if possible. A deflated transfer gets a different name, because its bytes differ. */
   #packed<T extends { readonly payload: Uint8Array; readonly transfer: string }>(plain: T): T {
-    const packer = this.request.deflates === false ? undefined : this.#owner.packer
-    const payload = packer?.pack(plain.payload) ?? plain.payload
+    const payload = this.request.deflates ? this.#owner.packer.pack(plain.payload) : plain.payload
     if (payload === plain.payload) return plain
     return { ...plain, payload, transfer: plain.transfer === '' ? '' : plain.transfer + PACKED }
   }
@@ -227,8 +224,7 @@ export class Channel implements Follower {
   /** Returns a frame of unsent author names. Names are sent first, so each change can be shown with its author. */
   #nextNames(): Uint8Array | undefined {
     const { authors } = this.document
-    // Older clients, recognized by the absence of `shortens`, are not sent author names.
-    if (authors === undefined || authors.count === this.#named || this.request.shortens === undefined) return undefined
+    if (authors === undefined || authors.count === this.#named) return undefined
     const { names, count } = authors.after(this.#named)
     this.#named = count
     return encodeFrame({ kind: 'authors', handle: this.handle, authors: names })
@@ -264,13 +260,13 @@ export class Channel implements Follower {
 
   /** Returns an empty update, if one is due, to move the client's position past its own edits. */
   #nextPosition(): Uint8Array | undefined {
-    if (this.#skippedBytes < ownEditsBytesMax || !this.#owner.comparesPositions) return undefined
+    if (this.#skippedBytes < ownEditsBytesMax) return undefined
     this.#skippedBytes = 0
     const { handle } = this
     return this.#counted(encodeFrame({ kind: 'update', handle, version: this.#version, payload: encodeBundle([]) }))
   }
 
-  /** Delta-encodes an update. Returns undefined if the client lacks support or the result exceeds one frame. */
+  /** Delta-encodes an update. Returns undefined unless the client has asked for that and it fits in a frame. */
   #shortOf(update: FeedUpdate): Uint8Array | undefined {
     const { shortens, actor } = this.request
     if (!shortens) return undefined

@@ -1,29 +1,22 @@
 /** The server side of the handshake. The first frame identifies the client; later frames wait for `welcome`. */
-import { features, type Hello } from '../wire/frames.ts'
+import { features, type Hello, protocolVersion } from '../wire/frames.ts'
 import type { SessionLimits } from '../wire/limits.ts'
 import { SessionRefusal } from '../wire/refusal.ts'
-import { protocolVersions } from '../wire/versions.ts'
 import type { Principal } from './ports.ts'
+
+/** How long an outdated client that cannot be refused for good waits before it asks again. */
+const OUTDATED_RETRY_MS = 60_000
 
 export class Greeting {
   readonly #limits: SessionLimits
-  /** The newest protocol version that this server supports. */
-  readonly #newest: number
-  #version: number = protocolVersions.oldest
   #hello: Hello | undefined
   #credential: string | undefined
   #principal: Principal | undefined
   #queued: Uint8Array[] = []
   #queuedBytes = 0
 
-  constructor(limits: SessionLimits, newest: number) {
+  constructor(limits: SessionLimits) {
     this.#limits = limits
-    this.#newest = newest
-  }
-
-  /** The negotiated protocol version. */
-  get version(): number {
-    return this.#version
   }
 
   /** The client, once the host has admitted it. */
@@ -42,18 +35,11 @@ export class Greeting {
     return this.awaited === undefined && this.#principal === undefined
   }
 
-  /** Negotiates the version. Throws `SessionRefusal` for a repeated `hello` or an unsupported version or feature. */
+  /** Throws `SessionRefusal` for a repeated `hello`, or an unsupported version or feature. */
   begin(hello: Hello): void {
     if (this.#hello !== undefined) throw new SessionRefusal('malformed', 'duplicate hello frame')
     this.#hello = hello
-    const [min, max] = hello.versions
-    const { oldest } = protocolVersions
-    const version = Math.min(max, this.#newest)
-    const known = version >= protocolVersions.auth ? features.auth : features.none
-    if (min > this.#newest || max < oldest || (hello.features & ~known) !== 0) {
-      throw new SessionRefusal('unsupported_version', `expected protocol version ${oldest} to ${this.#newest}`)
-    }
-    this.#version = version
+    requireSupported(hello)
     if ((hello.features & features.auth) === 0) this.#credential = hello.credential
   }
 
@@ -80,4 +66,19 @@ export class Greeting {
   takeQueued(): readonly Uint8Array[] {
     return this.#queued.splice(0)
   }
+}
+
+function requireSupported({ versions: [min, max], features: required }: Hello): void {
+  if (max < protocolVersion) {
+    const message = `the client is too old for this server (sync protocol ${max}, not ${protocolVersion}): upgrade Joinery in the application, and reload it`
+    // With a long credential, such a client would replace the message by one that blames the server.
+    if (required & features.auth) throw new SessionRefusal('unavailable', message, { retryAfterMs: OUTDATED_RETRY_MS })
+    throw new SessionRefusal('unsupported_version', message)
+  }
+  if (min > protocolVersion) {
+    const message = `the server is too old for this client (sync protocol ${protocolVersion}, not ${min}): upgrade the server`
+    throw new SessionRefusal('unsupported_version', message)
+  }
+  if (required > features.auth)
+    throw new SessionRefusal('unsupported_version', 'the client requires an unknown feature')
 }

@@ -1,7 +1,6 @@
 /** The interfaces through which a server session accesses its host's documents. */
 
 import type { From, Hello, Known, Listed, Subscribe } from '../wire/frames.ts'
-import type { SessionRefusal } from '../wire/refusal.ts'
 import type { AccessState, Role } from '../wire/roles.ts'
 import type { AuthorBoard } from './author-board.ts'
 import type { Feed } from './feed.ts'
@@ -114,10 +113,9 @@ export interface Opened extends Known {
   readonly isPositionVoid?: boolean
   /**
    * Set if the client can neither merge its copy nor follow the document, because the document was deleted, has another
-   * type or was migrated again. The server reports `as` as the incarnation, so that the client sets its copy aside.
-   * Older clients would discard their copy in that case, so they are sent `refusal` instead.
+   * type or was migrated again. The server reports this incarnation, so that the client sets its copy aside.
    */
-  readonly unmergeable?: { readonly as: string; readonly refusal: SessionRefusal }
+  readonly unmergeableAs?: string
   /** Whether the client's incarnation was lost rather than deleted. The client is notified but cannot restore it. */
   readonly isLost?: boolean
   /**

@@ -5,14 +5,12 @@
 
 import { StoreError } from '../../errors.ts'
 import type { Packer } from '../wire/compression.ts'
-import type { Broadcast } from '../wire/event-frames.ts'
 import type { ExtensionRequest } from '../wire/extension-frames.ts'
-import { encodeFrame, readClientFrame } from '../wire/frame-codec.ts'
-import { type ClientFrame, type Frame, features, type Hello, type Subscribe } from '../wire/frames.ts'
+import { decodeClientFrame, encodeFrame } from '../wire/frame-codec.ts'
+import { type ClientFrame, type Frame, type Hello, protocolVersion, type Subscribe } from '../wire/frames.ts'
 import { inflatedFrameBytes, listFrames, renewalFrames, type SessionLimits, sessionLimits } from '../wire/limits.ts'
 import type { Link, LinkClose, Scheduler } from '../wire/link.ts'
-import { quotaExceeded, type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
-import { protocolVersions, supports } from '../wire/versions.ts'
+import { type RefusalCode, SessionRefusal } from '../wire/refusal.ts'
 import { Batches, type BatchOwner, type RefusedBatch } from './batches.ts'
 import type { Budget } from './budget.ts'
 import type { Extensions } from './extensions.ts'
@@ -37,8 +35,8 @@ export interface ServerSessionOptions {
   readonly limits?: Partial<SessionLimits>
   /** Budgets shared by all connections of a host. By default, the session gets its own. */
   readonly budgets?: SessionBudgets
-  /** Enables payload compression for clients that support it. Shared by all connections of a host. */
-  readonly packer?: Packer
+  /** Compresses and decompresses payloads. Shared by all connections of a host. */
+  readonly packer: Packer
   /** The extension channels that the host serves. */
   readonly extensions?: Extensions
   /** Receives session events, for logging. */
@@ -73,7 +71,7 @@ const closeCodes: Readonly<Partial<Record<RefusalCode, LinkClose>>> = {
   payload_too_large: 1009,
   malformed: 1002,
   rate_limited: 1013,
-  [quotaExceeded]: 1013,
+  quota_exceeded: 1013,
 }
 
 /** A connection is dropped when its unsent data exceeds this multiple of `socketBytesMax`. */
@@ -115,8 +113,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.pending = pending
     this.following = subscriptions
     this.#heardMs = scheduler.nowMs()
-    const { oldest, revisions } = protocolVersions
-    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : revisions)
+    this.#greeting = new Greeting(limits)
     this.#subscriptions = new Subscriptions(this, this.#batches)
     this.#frames = new TokenBucket(limits.framesPerSecondMax, limits.framesBurstMax, this.#heardMs)
     this.#timer = scheduler.after(limits.helloMsMax, () =>
@@ -132,24 +129,8 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return this.#greeting.principal
   }
 
-  get packer(): Packer | undefined {
-    return supports(this.#greeting, 'deflating') ? this.#options.packer : undefined
-  }
-
-  get recovers(): boolean {
-    return supports(this.#greeting, 'recovering')
-  }
-
-  get tellsAccess(): boolean {
-    return supports(this.#greeting, 'permitting')
-  }
-
-  get tellsLacking(): boolean {
-    return supports(this.#greeting, 'comparing')
-  }
-
-  get takesEvents(): boolean {
-    return supports(this.#greeting, 'events')
+  get packer(): Packer {
+    return this.#options.packer
   }
 
   /** Whether the session is over, whichever side ended it. */
@@ -157,10 +138,10 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return this.#hasEnded
   }
 
-  /** Sends batched presence. Returns whether the client supports parking, and is owed no response or update. */
+  /** Sends batched presence. Returns whether the client is owed no response or update. */
   prepareToPark(): boolean {
     const isQuiet = this.#subscriptions.settle() && !this.#scheduled && !this.#renewal && this.pending.used === 0
-    return isQuiet && this.principal !== undefined && supports(this.#greeting, 'parking')
+    return isQuiet && this.principal !== undefined
   }
 
   get waitingBytes(): number {
@@ -203,13 +184,13 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
         throw new SessionRefusal('payload_too_large', `a frame must be at most ${this.limits.frameBytesMax} bytes`)
       }
       if (this.#greeting.isPending) this.#greeting.keep(bytes)
-      else this.#take(readClientFrame(bytes))
+      else this.#take(decodeClientFrame(bytes))
     } catch (error) {
       this.fail(error)
     }
   }
 
-  #take(frame: ClientFrame | Broadcast | ExtensionRequest): void {
+  #take(frame: ClientFrame): void {
     const { principal } = this
     const { awaited } = this.#greeting
     if (awaited !== undefined && frame.kind !== awaited) {
@@ -239,7 +220,6 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
         this.#subscriptions.presence(frame, principal as Principal)
         break
       case 'broadcast':
-        if (!this.takesEvents) throw new SessionRefusal('malformed', 'events require protocol version 7')
         this.#subscriptions.broadcast(frame, principal as Principal)
         break
       case 'request-extension':
@@ -263,9 +243,6 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   }
 
   #extension(frame: ExtensionRequest, principal: Principal): void {
-    if (!supports(this.#greeting, 'extensions')) {
-      throw new SessionRefusal('malformed', 'extensions require protocol version 8')
-    }
     const serve = this.#options.extensions?.[frame.channel]
     if (serve) this.#subscriptions.extension(frame, principal, serve)
   }
@@ -278,7 +255,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   }
 
   #tellDocuments(): void {
-    if (this.host.list === undefined || !this.tellsAccess) {
+    if (this.host.list === undefined) {
       throw new SessionRefusal('malformed', 'document listing is not supported')
     }
     this.#frames.spend(listFrames)
@@ -293,7 +270,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
 
   /** Replaces the client's credential. Tabs that share a connection may send several at once; the last one wins. */
   #renew(hello: Hello): void {
-    if (this.host.renew === undefined || !supports(this.#greeting, 'auth')) {
+    if (this.host.renew === undefined) {
       throw new SessionRefusal('malformed', 'credential renewal is not supported')
     }
     this.#frames.spend(renewalFrames)
@@ -328,14 +305,13 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.#options.observer?.admitted?.(principal, hello)
     this.send({
       kind: 'welcome',
-      version: this.#greeting.version,
-      features: features.none,
+      version: protocolVersion,
       storeId: this.host.storeId,
       session: this.name,
       serverMicros: this.scheduler.nowMs() * 1000,
       frameBytesMax: this.limits.frameBytesMax,
       heartbeatMs: Math.floor(this.limits.idleMsMax / 3),
-      ...(this.tellsAccess && { subject: principal.subject ?? '' }),
+      subject: principal.subject ?? '',
     })
     for (const bytes of this.#greeting.takeQueued()) this.#handle(bytes)
   }
@@ -381,17 +357,13 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     const cause = refusal.cause instanceof StoreError ? refusal.cause : undefined
     // A full store lasts, and clients report a delay of their edits only if it has the code of a quota.
     const isFull = refused.batch !== 0 && cause?.code === 'STORE_FULL'
-    const { code, message } = isFull ? { code: quotaExceeded, message: "the server's store is full" } : refusal
+    const { code, message } = isFull
+      ? { code: 'quota_exceeded' as const, message: "the server's store is full" }
+      : refusal
     const { retryAfterMs } = refusal
     const serverMicros = this.scheduler.nowMs() * 1000
     if (!this.#hasEnded) this.#options.observer?.refused?.({ document, code, ...(cause && { cause }) })
-    this.send({ kind: 'refused', ...refused, code: this.#known(code), message, retryAfterMs, serverMicros })
-  }
-
-  /** Maps a refusal code to one that the client's protocol version supports. */
-  #known(code: RefusalCode): RefusalCode {
-    const isKnown = code !== quotaExceeded || supports(this.#greeting, 'permitting')
-    return isKnown ? code : 'rate_limited'
+    this.send({ kind: 'refused', ...refused, code, message, retryAfterMs, serverMicros })
   }
 
   refusalOf(error: unknown): SessionRefusal {
@@ -423,7 +395,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
   end(close: LinkClose, code: RefusalCode, message: string, retry = { retryAfterMs: 0, windowMs: 0 }): void {
     if (this.#hasEnded) return
     this.#batches.flush()
-    this.send({ kind: 'goodbye', code: this.#known(code), message, ...retry })
+    this.send({ kind: 'goodbye', code, message, ...retry })
     this.#link.close(close)
     this.#close(code)
   }

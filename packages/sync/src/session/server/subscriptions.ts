@@ -30,18 +30,10 @@ export interface SubscriptionsOwner {
   /** Budget for the number of subscriptions across all connections. */
   readonly following: Budget
   /** Present if the client accepts deflated payloads. */
-  readonly packer: Packer | undefined
-  /** Whether the client supports uploading changes that the server has lost. */
-  readonly recovers: boolean
+  readonly packer: Packer
   readonly hasEnded: boolean
   /** The client's current identity. */
   readonly principal: Principal | undefined
-  /** Whether the client supports `access` frames. */
-  readonly tellsAccess: boolean
-  /** Whether the client supports notices that the server has lost changes. */
-  readonly tellsLacking: boolean
-  /** Whether the client supports one-off events. */
-  readonly takesEvents: boolean
   /** Bytes buffered in the socket. */
   readonly waitingBytes: number
   send(frame: Frame): void
@@ -93,13 +85,8 @@ export class Subscriptions implements ChannelOwner {
     return this.#owner.host.storeId
   }
 
-  get packer(): Packer | undefined {
+  get packer(): Packer {
     return this.#owner.packer
-  }
-
-  get comparesPositions(): boolean {
-    // Position comparison and lost-change notices were added in the same protocol version.
-    return this.#owner.tellsLacking
   }
 
   get limits(): SessionLimits {
@@ -174,11 +161,10 @@ export class Subscriptions implements ChannelOwner {
   }
 
   #begin(opened: Opened, request: Subscribe, release: () => void): void {
-    const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid, unmergeable } = opened
+    const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid, unmergeableAs } = opened
     const owner = this.#owner
     const { handle } = document
-    // Older clients would discard their copy if sent a different incarnation, so refuse them instead.
-    const revoked = this.#opening.get(request) ?? (owner.tellsLacking ? undefined : unmergeable?.refusal)
+    const revoked = this.#opening.get(request)
     this.#opening.delete(request)
     if (revoked !== undefined || owner.hasEnded || this.#open.has(handle)) {
       document.release()
@@ -196,18 +182,18 @@ export class Subscriptions implements ChannelOwner {
     const watcher: PresenceWatcher = {
       session: owner.name,
       peers: (peers) => this.#peers(handle, peers),
-      ...(owner.takesEvents && { event: (event) => this.#events.deliver(handle, event) }),
+      event: (event) => this.#events.deliver(handle, event),
     }
     owner.send({
       kind: 'subscribed',
       request: request.request,
       handle,
-      incarnation: unmergeable?.as ?? document.incarnation,
+      incarnation: unmergeableAs ?? document.incarnation,
       version: isPositionVoid ? 0 : document.feed.version,
       known,
       knownCheck,
       window: channel.window,
-      ...(owner.recovers && { isLacking: isLacking || isLost }),
+      isLacking: isLacking || isLost,
     })
     const unwatch = document.presence.watch(watcher)
     const access = this.#watchAccess(channel, opened)
@@ -226,10 +212,10 @@ export class Subscriptions implements ChannelOwner {
     return new AccessWatch({
       access: document.access,
       principal: () => owner.principal,
-      tell: owner.tellsAccess ? (state) => this.#tellAccess(handle, state) : undefined,
+      tell: (state) => this.#tellAccess(handle, state),
       hide: () => document.presence.set(owner.name, owner.principal?.node ?? '', GONE),
       end: (code, message) => this.ended(channel, code, message),
-      whenBack: owner.tellsLacking ? whenBack : undefined,
+      whenBack,
     })
   }
 

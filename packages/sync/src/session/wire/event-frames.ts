@@ -1,4 +1,4 @@
-/** The frames of one-off events, such as reactions, which are passed on and never stored. Since version 7. */
+/** The frames of one-off events, such as reactions, which are passed on and never stored. */
 
 /** Sends an event to the other clients in a document. The server responds with `event` or `dropped`. */
 export interface Broadcast {

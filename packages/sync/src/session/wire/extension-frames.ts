@@ -3,7 +3,7 @@
 /** The channel on which pages find each other and negotiate direct connections. */
 export const signallingChannel = 1
 
-/** A message of an optional feature to a client. Since version 8. */
+/** A message of an optional feature to a client. */
 export interface ExtensionFrame {
   /** Distinguishes the cases of `Frame`. */
   readonly kind: 'extension'
@@ -15,7 +15,7 @@ export interface ExtensionFrame {
   readonly payload: Uint8Array
 }
 
-/** A message of an optional feature to the server, which ignores channels that it does not serve. Since version 8. */
+/** A message of an optional feature to the server, which ignores channels that it does not serve. */
 export interface ExtensionRequest extends Omit<ExtensionFrame, 'kind'> {
   /** Distinguishes the cases of `Frame`. */
   readonly kind: 'request-extension'

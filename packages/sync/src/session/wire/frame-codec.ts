@@ -5,21 +5,16 @@
 import { CoreError, Reader, Writer } from '@joinery/core'
 // Do not import `limits` from the index: bundlers would keep that whole object.
 import { dotCounterMax } from '@joinery/core/internal'
-import type { Broadcast, EventFrame } from './event-frames.ts'
-import type { ExtensionFrame, ExtensionRequest } from './extension-frames.ts'
 import {
   type AckLevel,
-  type Auth,
   type Changes,
   type ClientFrame,
   type Frame,
   type From,
   kinds,
-  type LaterServerFrame,
-  type List,
   type ServerFrame,
 } from './frames.ts'
-import { credentialBytesMax, longCredentialBytesMax, textBytesMax, vectorEntriesMax } from './limits.ts'
+import { credentialBytesMax, listQueryBytesMax, textBytesMax, vectorEntriesMax } from './limits.ts'
 import { SessionRefusal } from './refusal.ts'
 import { type Role, roles } from './roles.ts'
 
@@ -54,8 +49,8 @@ const flag: Field<boolean> = {
   write: (writer, value) => writer.byte(value ? 1 : 0),
 }
 
-/** An optional trailing field that was added in a later protocol version. */
-function later<T>(field: Field<T>): Field<T | undefined> {
+/** A last field, which may be absent. */
+function optional<T>(field: Field<T>): Field<T | undefined> {
   return {
     read: (reader, frame) => (reader.remaining > 0 ? field.read(reader, frame) : undefined),
     write: (writer, value, frame) => value !== undefined && field.write(writer, value, frame),
@@ -136,15 +131,13 @@ const vectorEntry: Field<readonly [string, number]> = {
 
 const position = { storeId: text, incarnation: text, version: number }
 const entries = list(vectorEntry, 2, vectorEntriesMax)
-const vector = { incarnation: text, entries }
 const ways = [
   record({}),
   record(position),
-  record(vector),
+  record({ incarnation: text, entries, owns: flag }),
   record({ ...position, entries }),
-  record({ ...vector, owns: flag }),
 ]
-const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'position', 'vector']
+const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'position']
 
 function readFrom(reader: Reader): From {
   const way = reader.byte()
@@ -154,8 +147,7 @@ function readFrom(reader: Reader): From {
 
 const from: Written<From> = {
   write(writer, value, frame) {
-    const isLater = value.by === 'position' ? value.entries : value.by === 'vector' && value.owns !== undefined
-    const way = isLater ? wayNames.lastIndexOf(value.by) : wayNames.indexOf(value.by)
+    const way = value.by === 'position' && value.entries ? 3 : wayNames.indexOf(value.by)
     const field = ways[way] as Field<object>
     writer.byte(way)
     field.write(writer, value, frame)
@@ -207,7 +199,7 @@ const extension = { handle: number, channel: number, payload: rest }
 
 const layouts: Layouts = {
   hello: { versions, features: number, tenant: text, node: text, credential: text, agent: text },
-  auth: { credential: textUpTo(longCredentialBytesMax) },
+  auth: { credential: textUpTo(credentialBytesMax) },
   subscribe: {
     request: number,
     id: text,
@@ -216,9 +208,9 @@ const layouts: Layouts = {
     window: number,
     from,
     resume,
-    deflates: later(flag),
-    shortens: later(flag),
-    query: later(textUpTo(credentialBytesMax)),
+    deflates: flag,
+    shortens: flag,
+    query: optional(textUpTo(listQueryBytesMax)),
   },
   changes: { ...batch, payload: rest },
   upload: { ...batch, total: number, offset: number, payload: rest },
@@ -232,13 +224,12 @@ const layouts: Layouts = {
   pong: { nonce: number },
   welcome: {
     version: number,
-    features: number,
     storeId: text,
     session: text,
     serverMicros: number,
     frameBytesMax: number,
     heartbeatMs: number,
-    subject: later(text),
+    subject: text,
   },
   subscribed: {
     request: number,
@@ -248,7 +239,7 @@ const layouts: Layouts = {
     known: number,
     knownCheck: number,
     window: number,
-    isLacking: later(flag),
+    isLacking: flag,
   },
   update: { handle: number, version: number, payload: rest },
   chunk: { handle: number, version: number, transfer: text, total: number, offset: number, payload: rest },
@@ -272,7 +263,7 @@ const layouts: Layouts = {
     role,
     fields: list(record({ name: text, mayWrite: flag }), 2),
     reason: text,
-    lacking: later(text),
+    lacking: optional(text),
   },
   list: {},
   listed: {
@@ -312,22 +303,12 @@ export function encodeFrame(frame: Frame): Uint8Array {
 }
 
 /** Reads a frame that a client sent. Throws `SessionRefusal` (`malformed`). Payloads are views of `bytes`. */
-export function readClientFrame(bytes: Uint8Array): ClientFrame | Broadcast | ExtensionRequest {
-  return decode(bytes, clientCodecs, (kind) => kind < kinds.welcome) as ClientFrame | Broadcast | ExtensionRequest
+export function decodeClientFrame(bytes: Uint8Array): ClientFrame {
+  return decode(bytes, clientCodecs, (kind) => kind < kinds.welcome) as ClientFrame
 }
 
-/** Like `readClientFrame`, but refuses frames added in version 4 or later. Kept for compatibility. */
-export function decodeClientFrame(bytes: Uint8Array): Exclude<ClientFrame, Auth | List> {
-  return decode(bytes, clientCodecs, (kind) => kind < kinds.auth) as Exclude<ClientFrame, Auth | List>
-}
-
-/** Reads a server frame, typed for versions 1 to 3. Payloads are views. Throws `SessionRefusal` (`malformed`). */
+/** Reads a frame that a server sent. Throws `SessionRefusal` (`malformed`). Payloads are views of `bytes`. */
 export function decodeServerFrame(bytes: Uint8Array): ServerFrame {
-  return decodeAnyServerFrame(bytes) as ServerFrame
-}
-
-/** Like `decodeServerFrame`, but typed for the frames of all protocol versions. */
-export function decodeAnyServerFrame(bytes: Uint8Array): ServerFrame | LaterServerFrame | EventFrame | ExtensionFrame {
   return decode(
     bytes,
     codecs,

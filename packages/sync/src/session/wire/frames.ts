@@ -7,10 +7,13 @@ import type { Broadcast, EventFrame } from './event-frames.ts'
 import type { ExtensionFrame, ExtensionRequest } from './extension-frames.ts'
 import type { AccessState, Role } from './roles.ts'
 
+/** The version of the sync protocol. Clients and servers of other versions are refused. */
+export const protocolVersion = 11
+
 /** Bit flags of required features. A side that receives an unknown bit closes the connection. */
 export const features = {
   none: 0,
-  /** In `hello`: the credential follows in `auth`. Since version 4. */
+  /** In `hello`: the credential follows in `auth`. */
   auth: 1,
 } as const
 
@@ -51,7 +54,7 @@ export const kinds = {
 export interface Hello {
   /** Distinguishes the cases of `Frame`. */
   readonly kind: 'hello'
-  /** Versions of the protocol that the client speaks. */
+  /** Versions of the protocol that the client speaks. Every version has this layout, so that it can refuse others. */
   readonly versions: readonly [min: number, max: number]
   /** A bit set of the protocol features that the client requires. The server refuses unknown ones. */
   readonly features: number
@@ -77,10 +80,8 @@ export interface Auth {
 export interface Welcome {
   /** Distinguishes the cases of `Frame`. */
   readonly kind: 'welcome'
-  /** The protocol version that the server has chosen. */
+  /** The protocol version. */
   readonly version: number
-  /** A bit set of optional protocol features. */
-  readonly features: number
   /** Identifies the server's store. Log positions are valid only within it. */
   readonly storeId: string
   /** Identifies this connection in logs and in presence. */
@@ -91,8 +92,8 @@ export interface Welcome {
   readonly frameBytesMax: number
   /** The client must send a frame at least this often. */
   readonly heartbeatMs: number
-  /** The subject of the client's credential; empty if it has none. Absent before version 4. */
-  readonly subject?: string
+  /** The subject of the client's credential; empty if it has none. */
+  readonly subject: string
 }
 
 /** Describes how much of a document the client already has. */
@@ -104,15 +105,15 @@ export type From =
       readonly storeId: string
       readonly incarnation: string
       readonly version: number
-      /** The client's version vector, which lets the server detect a rolled-back log. Since version 6. */
+      /** The client's version vector, which lets the server detect a rolled-back log. */
       readonly entries?: readonly (readonly [string, number])[]
     }
   | {
       readonly by: 'vector'
       readonly incarnation: string
       readonly entries: readonly (readonly [string, number])[]
-      /** Whether the client's last known role is `owner`. Since version 7. */
-      readonly owns?: boolean | undefined
+      /** Whether the client's last known role is `owner`. */
+      readonly owns: boolean
     }
 
 /** Where to resume a transfer that was interrupted by a lost connection. */
@@ -141,10 +142,10 @@ export interface Subscribe {
   readonly from: From
   /** The interrupted transfer to continue, if there is one. */
   readonly resume: Resume | undefined
-  /** Whether the server may deflate payloads. Absent in versions 1 (never deflates) and 2 (may always deflate). */
-  readonly deflates?: boolean
-  /** Whether the client accepts short (delta-encoded) bundles. Absent before version 4. */
-  readonly shortens?: boolean
+  /** Whether the server may deflate payloads. */
+  readonly deflates: boolean
+  /** Whether the client accepts short (delta-encoded) bundles. */
+  readonly shortens: boolean
   /** Subscribes to a document list with this query (`../../lists/list-query.ts`). `id` is then an id prefix. */
   readonly query?: string
 }
@@ -171,8 +172,8 @@ export interface Subscribed extends Known {
   readonly version: number
   /** The granted flow-control window: no more than requested, but at least one frame. */
   readonly window: number
-  /** Requests a recovery snapshot, because the server has lost changes that it sent this client. Since version 3. */
-  readonly isLacking?: boolean
+  /** Requests a recovery snapshot, because the server has lost changes that it sent this client. */
+  readonly isLacking: boolean
 }
 
 /** Sends a batch of local changes to the server. */
@@ -388,11 +389,6 @@ export interface Goodbye {
   readonly windowMs: number
 }
 
-/** The frames that a client sends, except for one-off events. */
-export type ClientFrame = Hello | Auth | Subscribe | Changes | Upload | Presence | Unsubscribe | Credit | Ping | List
-/** The basic frames that a server sends. `Frame` also includes those of later protocol versions. */
-export type ServerFrame =
-  Welcome | Subscribed | Update | Chunk | Synced | Ack | Refused | Peers | Closed | Goodbye | Ping
 /** Attributes an actor's changes, starting at counter `first`, to an author. */
 export interface AuthorName {
   /** The actor id that the changes carry. */
@@ -413,8 +409,37 @@ export interface Authors {
   readonly authors: readonly AuthorName[]
 }
 
-/** Server frames added after version 3. Kept out of `ServerFrame` so that existing code still compiles. */
-export type LaterServerFrame = Access | Listed | Authors
+/** The frames that a client sends. */
+export type ClientFrame =
+  | Hello
+  | Auth
+  | Subscribe
+  | Changes
+  | Upload
+  | Presence
+  | Unsubscribe
+  | Credit
+  | Ping
+  | List
+  | Broadcast
+  | ExtensionRequest
+/** The frames that a server sends. */
+export type ServerFrame =
+  | Welcome
+  | Subscribed
+  | Update
+  | Chunk
+  | Synced
+  | Ack
+  | Refused
+  | Peers
+  | Closed
+  | Goodbye
+  | Ping
+  | Access
+  | Listed
+  | Authors
+  | EventFrame
+  | ExtensionFrame
 /** Any decoded message of the sync protocol, in either direction. */
-export type Frame =
-  ClientFrame | ServerFrame | LaterServerFrame | Broadcast | EventFrame | ExtensionRequest | ExtensionFrame
+export type Frame = ClientFrame | ServerFrame

@@ -4,10 +4,10 @@
 export const welcomeMsMax = 10_000
 /** Maximum size of ids, codes and messages in frames. The sync server limits document ids to 256 bytes. */
 export const textBytesMax = 512
-/** Maximum size of an API key or token in `auth` in protocol version 4, and of a list query. */
-export const credentialBytesMax = 8_192
-/** Maximum size of an API key or token since version 5. Matches the HTTP header limit, and fits 200 groups. */
-export const longCredentialBytesMax = 16_384
+/** Maximum size of an API key or token. Matches the HTTP header limit, and fits 200 groups. */
+export const credentialBytesMax = 16_384
+/** Maximum size of a list query. */
+export const listQueryBytesMax = 8_192
 /** Maximum document lists per connection. Counted separately, so that open documents cannot use up the limit. */
 export const listChannelsMax = 100
 /** Rate-limit cost of a credential renewal, in frames. Verifying a signature takes about a millisecond. */

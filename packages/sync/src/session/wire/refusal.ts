@@ -9,12 +9,14 @@ export type RefusalCode =
   | 'permission_denied'
   /** The frame is invalid or unexpected. The connection is closed. */
   | 'malformed'
-  /** Client and server share no protocol version, or a required feature is unsupported. */
+  /** Client and server speak different protocol versions, or a required feature is unsupported. */
   | 'unsupported_version'
   /** A fixed limit was exceeded. Retrying will not help. */
   | 'payload_too_large'
   /** A rate or capacity limit was exceeded. Retry after `retryAfterMs`. */
   | 'rate_limited'
+  /** The tenant has reached a quota, or the store is full. Edits wait until there is room. */
+  | 'quota_exceeded'
   /** A change touches fields or types that the document does not have, or the document is of another type. */
   | 'schema_mismatch'
   /** The document has a new incarnation, so changes to the earlier one cannot be accepted. */
@@ -36,15 +38,9 @@ export type RefusalCode =
   /** An unexpected failure. */
   | 'internal'
 
-/**
- * The tenant has reached a quota. Edits wait until the quota is raised or data is deleted. Omitted from `RefusalCode`
- * so that existing exhaustive switches still compile. Clients before version 4 get `rate_limited` instead.
- */
-export const quotaExceeded: RefusalCode = 'quota_exceeded' as string as RefusalCode
-
 /** The known refusal codes, for checking a string at runtime. */
 export const refusalCodes: ReadonlySet<string> = /* @__PURE__ */ new Set<RefusalCode>([
-  quotaExceeded,
+  'quota_exceeded',
   'unauthenticated',
   'permission_denied',
   'malformed',

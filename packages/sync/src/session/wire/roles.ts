@@ -20,7 +20,7 @@ export interface AccessState {
   readonly fields: readonly FieldAccess[]
   /** A human-readable explanation of where the role comes from. */
   readonly reason: string
-  /** A human-readable notice, present while the client has changes that the server has lost. Since version 6. */
+  /** A human-readable notice, present while the client has changes that the server has lost. */
   readonly lacking?: string | undefined
 }
 
