@@ -75,7 +75,7 @@ function adapterOf(
   return {
     ...objectGroup(storage, opened, limits, isEssential),
     identity: opened.identity,
-    compression: { codec: zlibCodec, isEnabled: true },
+    compression: zlibCodec,
     reads: sqlReads,
     source: selectFrom(opened),
     purge: (nowMs, limit, submit) => submit({ run: (transaction) => transaction.purgeReceipts(nowMs, limit) }),

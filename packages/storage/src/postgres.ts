@@ -90,7 +90,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     const adapter: PostgresAdapter = {
       identity: data.identity,
       lost,
-      compression: { codec: zlibCodec, isEnabled: true },
+      compression: zlibCodec,
       reads: currentReads(sqlReads),
       source: selectFrom(pool, reached, entryChecksum),
       usage: (tenant) => readUsage(pool, tenant),

@@ -18,7 +18,7 @@ import type {
 } from '@joinery/sync'
 import type { HostValue } from './checked-records.ts'
 import type { Unchecked } from './checksums.ts'
-import type { Compression } from './compression.ts'
+import type { Codec } from './compression.ts'
 import type { Outcome } from './outcome.ts'
 
 export type Answer<T> = T | Promise<T>
@@ -113,7 +113,7 @@ export interface Adapter<Source, T extends Transaction>
   readonly reads: Reads<Source>
   readonly source: Source
   /** Omit to store snapshots uncompressed. */
-  readonly compression?: Compression
+  readonly compression?: Codec
   /** An optional wrapper around every read. */
   readonly guard?: <R>(read: () => Answer<R>) => Answer<R>
   /** Stores writes in one transaction and returns once it is durable. Must not throw or reject. */

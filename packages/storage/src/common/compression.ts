@@ -20,12 +20,6 @@ export interface Codec {
   inflate(bytes: Uint8Array, bytesMax: number): Promise<Uint8Array>
 }
 
-export interface Compression {
-  readonly codec: Codec
-  /** Whether to compress new snapshots. False if older releases must be able to open the store. Reads ignore it. */
-  readonly isEnabled: boolean
-}
-
 /** Returns the uncompressed length from the header, or undefined if the bytes are not compressed. */
 export function plainLength(bytes: Uint8Array): number | undefined {
   if (bytes.length < HEADER_BYTES || MARKER.some((byte, i) => byte !== bytes[i])) return undefined
@@ -33,8 +27,8 @@ export function plainLength(bytes: Uint8Array): number | undefined {
 }
 
 /** Returns whether to compress a snapshot. Always true if it starts with `MARKER`, so that it round-trips. */
-export function isToCompress({ isEnabled }: Compression, { bytes }: StoredSnapshot): boolean {
-  const isWorthIt = isEnabled && bytes.length >= PLAIN_BYTES_MIN && bytes.length <= PLAIN_BYTES_MAX
+export function isToCompress({ bytes }: StoredSnapshot): boolean {
+  const isWorthIt = bytes.length >= PLAIN_BYTES_MIN && bytes.length <= PLAIN_BYTES_MAX
   return isWorthIt || plainLength(bytes) !== undefined
 }
 

@@ -58,20 +58,20 @@ export class StoreCalls<Source, Writing extends Transaction> {
     const { compression } = this.#adapter
     return this.run(async (ask) => {
       const stored = await readSnapshot(ask, key)
-      return stored && compression ? decompressed(compression.codec, key, stored) : stored
+      return stored && compression ? decompressed(compression, key, stored) : stored
     })
   }
 
   /** Compresses a snapshot if appropriate, then passes it to `submit`. Compression does not block other writes. */
   storeSnapshot(snapshot: StoredSnapshot, submit: (stored: StoredSnapshot) => Promise<void>): Promise<void> {
     const { compression } = this.#adapter
-    if (!compression || !isToCompress(compression, snapshot)) return submit(snapshot)
+    if (!compression || !isToCompress(snapshot)) return submit(snapshot)
     const { length } = snapshot.bytes
     if (this.#compressingBytes > 0 && this.#compressingBytes + length > this.#limits.queueBytesMax) {
       throw new StoreError('STORE_BUSY', 'too many pending writes')
     }
     this.#compressingBytes += length
-    const stored = this.#compressing.then(() => this.attempt(() => compressed(compression.codec, snapshot)))
+    const stored = this.#compressing.then(() => this.attempt(() => compressed(compression, snapshot)))
     const leave = (): void => {
       this.#compressingBytes -= length
     }

@@ -54,7 +54,7 @@ export async function storeOver(
       identity: opened.established.identity,
       lost: Promise.race([lost, opened.tables.damaged]),
       full,
-      compression: { codec: zlibCodec, isEnabled: true },
+      compression: zlibCodec,
       reads: currentReads(levelReads),
       source,
       guard,

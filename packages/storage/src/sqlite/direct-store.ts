@@ -48,7 +48,7 @@ export async function openDirectStore(options: SqliteStoreOptions): Promise<Dire
     identity: opened.identity,
     lost,
     full,
-    compression: { codec: zlibCodec, isEnabled: true },
+    compression: zlibCodec,
     reads: currentReads(sqlReads),
     source: selectFrom(opened, () => journal?.backlog.apply()),
     guard: (read) => group.read(read),
