@@ -1,6 +1,6 @@
 /** Everything that a step can do. */
 import { damageDevice, damageServer, damageSyncedServer } from './damage.ts'
-import { editInPage, editOverHttp, revert, wishes } from './edits.ts'
+import { editInPage, editOverHttp, purge, revert, wishes } from './edits.ts'
 import { attach, damageFiles } from './files.ts'
 import { forkKeyLog } from './fork.ts'
 import { choose, type Feature, type Step } from './history.ts'
@@ -39,6 +39,7 @@ export const actions: Readonly<Record<string, Action>> = {
   replace: action(8, ['replacements'], editInPage(wishes.replace)),
   undo: action(14, ['undo'], revert('undo')),
   redo: action(4, ['undo'], revert('redo')),
+  purge: action(12, ['purges'], purge),
   attach: action(3, ['files'], attach),
   save: action(2, [], (_, page) => page.start((doc) => doc.saved())),
   flush: action(2, [], (_, page) => page.start((doc) => doc.durable())),

@@ -1,4 +1,5 @@
 /** The steps that edit. Each tells the ledger what its author saw and wanted, and returns a line for the log. */
+import { purgeExpired } from '@joinery/core'
 import type { Operation } from '@joinery/http-client'
 import { choose, type Feature, type Step } from './history.ts'
 import { Violation } from './oracle/judge.ts'
@@ -92,6 +93,17 @@ export const editOverHttp = (wisher: Wisher) => async (world: World, _: Page, st
   wish.write()
   return record(world, await backEnd.push(operations), wish, places())
 }
+
+/** Lets all deleted content expire. That must change no outcome. */
+export const purge = ({ ledger }: World, page: Page) =>
+  page.run((doc) => {
+    const { connection, pending } = doc.status
+    if (!page.isEditable || connection !== 'live' || pending > 0) return undefined
+    if (purgeExpired(doc, { ageMsMax: 0 }).length === 0) return undefined
+    page.edited()
+    ledger.hasPurged = true
+    return 'purged'
+  })
 
 export const revert = (direction: 'undo' | 'redo') => (world: World, page: Page) =>
   page.run((doc) => {

@@ -62,6 +62,8 @@ export const SHARES = {
   /** Each client is created for one user. */
   namedUsers: 35,
   lists: 12,
+  /** Deleted content expires at once, while other devices may still edit it. */
+  purges: 25,
 } as const
 
 export type Field = (typeof FIELDS)[number]
@@ -73,6 +75,7 @@ export const PREREQUISITES: Readonly<Partial<Record<Feature, readonly Feature[]>
   endedTickets: ['webrtc'],
   changedSeed: ['seed'],
   removalBeforeSync: ['seed', 'removal'],
+  purges: ['removal'],
   earlyBackup: ['restore'],
   jointCreation: ['seed', 'rules'],
   namedUsers: ['signIns'],

@@ -14,6 +14,11 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'texts.setItem(key, toBase64(change))',
     replace: '',
   },
+  'late-edit-follows-a-purge': {
+    file: `${client}/local/log-writer.ts`,
+    find: 'this.#copy.repair()',
+    replace: '',
+  },
   'failed-write-had-taken-effect': {
     file: `${client}/document/persistence.ts`,
     find: 'this.copy.tabs || this.log.loop.failures > 0',

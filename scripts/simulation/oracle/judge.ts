@@ -29,7 +29,15 @@ export function judge(ledger: Ledger, document: readonly Content[], tolerated: r
       const message = `${mark} of ${intention.edit.author} is missing from ${format(content)}`
       if (!tolerated.includes(kind)) throw new Violation(kind, message)
     }
+    if (ledger.hasPurged && !found.has(mark) && wasEditedLast(intention))
+      throw new Violation('lost', `the record ${mark} is missing, although it was edited after its last removal`)
   }
+}
+
+/** No removal can have seen such an edit, so the record must stay. */
+function wasEditedLast({ edit, target, events }: Intention): boolean {
+  const last = events.findLast(({ effect }) => effect === 'edit' || effect === 'remove')
+  return target.keepsEdited === true && !edit.isExcused && last?.effect === 'edit' && !last.edit.isExcused
 }
 
 /** A second copy has a kind of its own if the mark or its record was removed, or if its edit may have been repeated. */

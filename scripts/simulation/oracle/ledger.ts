@@ -59,6 +59,7 @@ export class Ledger {
   readonly undos: Edit[] = []
   /** The codes with which pages have reported refused edits. */
   readonly refusals = new Set<string>()
+  hasPurged = false
   /** The removed devices of which all others know. */
   readonly #shutOut = new Set<string>()
   #backedUp: readonly string[] = []
