@@ -1,14 +1,15 @@
 /** Manages a document's server subscription: the connection it uses and the state it resumes from. */
 
 import type { FieldSpecs } from '@joinery/core'
-import type { BareDoc } from '@joinery/core/internal'
+import { type BareDoc, lateWritesIn } from '@joinery/core/internal'
 import type { AccessState, FollowedEvents, RemoteOptions, SessionRefusal, StoredThere } from '@joinery/sync'
 import { BareRemote, type ShortBundles } from '@joinery/sync/internal'
 import { builtIn } from '../common/features.ts'
 import { refusedError } from '../common/refused-error.ts'
 import type { Session } from '../connection/connections.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { beginsWithSeed, type LocalChange, nameOf } from '../local/pending-changes.ts'
+import { beginsWithSeed, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
+import { makeRepair } from '../local/repairs.ts'
 import type { RebuiltState, ReplicaState } from '../local/replica-state.ts'
 import { forIncarnation } from '../local/restamp.ts'
 import { stateOf } from '../refusals/rebuild.ts'
@@ -218,10 +219,24 @@ export class Subscription<S extends FieldSpecs> {
       this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))
       return there
     }
-    const rebuilt = stateOf(this.#copy, actor, base, own)
+    let rebuilt = stateOf(this.#copy, actor, base, own)
+    const repairs = lateWritesIn(rebuilt.doc) > 0 && beginsWithSeed(all) ? this.#repairsOf(all, there, base) : []
+    if (repairs.length > 0) rebuilt = stateOf(this.#copy, actor, base, [...own, ...repairs])
     this.#copy.waiters.settle(own[0]?.order)
     void this.#copy.replace(rebuilt, remote)
     return rebuilt.doc
+  }
+
+  /** Writes the seeded records again that this device has edited, and that the server's copy has purged. */
+  #repairsOf(pending: readonly LocalChange[], there: BareDoc<S>, base: readonly Uint8Array[]): LocalChange[] {
+    const [copy, seed] = [this.#copy, pending[0] as LocalChange]
+    if (there.known(seed.actor) < seed.last) return []
+    const bytes = pending.map((change) => change.bytes)
+    const edited = copy.load(bytes, there.actor)
+    for (const part of base) edited.apply(part)
+    const { change, voided } = makeRepair(edited, false)
+    if (voided.length > 0) this.#parts.stashed.takeVoided(voided)
+    return change ? [localChange(change, copy.nextOrder(), 'made')] : []
   }
 
   /** Replaces the state, and resubscribes once the new state has been stored. See `LocalCopy.replace`. */

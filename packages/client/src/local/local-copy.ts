@@ -419,7 +419,7 @@ export class LocalCopy<S extends FieldSpecs> {
     if (!this.#isRepairDue) return
     const { doc, pending } = this.state
     const made = this.#made
-    const voided = makeRepair(doc, pending.length === 0)
+    const { voided } = makeRepair(doc, pending.length === 0)
     if (this.#made > made) this.#repairOrder = made + 1
     if (voided.length > 0) this.onVoided?.(voided)
   }

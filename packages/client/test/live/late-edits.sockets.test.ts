@@ -1,5 +1,5 @@
 /** Edits that reach the server after their record has been purged. No device here uses undo. */
-import { defineSchema, type Fields, pnCounter, purge, purgeExpired, struct, text, tree } from '@joinery/core'
+import { defineSchema, defineSeed, type Fields, pnCounter, purge, purgeExpired, struct, text, tree } from '@joinery/core'
 import { expect, onTestFinished, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
@@ -74,6 +74,24 @@ test('the outbox restores an expired record after a restart', async () => {
   const device = restart()
   await expect.poll(() => pageOf(office)).toEqual(edited)
   await expect.poll(() => device.status).toMatchObject({ pending: 0, refused: 0 })
+})
+
+test('a device that has only had the seed restores a seeded record that has expired', async () => {
+  const world = await startWorld()
+  const seed = defineSeed(schema, ({ pages }) => pages.create({ body: 'Readings:', votes: 7 }, { id: 'a' }))
+  const office = world.writer.open('survey', schema, { seed })
+  await office.loaded
+  await expire(office)
+  await world.call('PUT', 'survey/access/user:ann', { role: 'writer' })
+  const device = world.start()
+  await until(() => device.status.online)
+  await world.disconnect(device)
+  const doc = device.open('survey', schema, { seed })
+  await doc.ready
+  doc.change(edit)
+  world.line.restore()
+  device.connectNow()
+  await expect.poll(() => pageOf(office)).toEqual(edited)
 })
 
 test('of several tabs, one restores an expired record', async () => {

@@ -159,7 +159,7 @@ export class Bridge<S extends FieldSpecs> {
     if (this.membership?.self?.role === 'reader' || (carrier.access && !mayWrite(carrier.access))) return
     if (options.schemaless && hasUnknownTypes(plaintext.doc)) return
     this.repairCount += 1
-    const voided = makeRepair(plaintext.doc, isSettled).map((edit) => this.refusals.seal(edit))
+    const voided = makeRepair(plaintext.doc, isSettled).voided.map((edit) => this.refusals.seal(edit))
     if (carrier.stash) this.inBackground(carrier.stash(voided))
   }
 
