@@ -1,5 +1,15 @@
 /** Edits that reach the server after their record has been purged. No device here uses undo. */
-import { defineSchema, defineSeed, type Fields, pnCounter, purge, purgeExpired, struct, text, tree } from '@joinery/core'
+import {
+  defineSchema,
+  defineSeed,
+  type Fields,
+  pnCounter,
+  purge,
+  purgeExpired,
+  struct,
+  text,
+  tree,
+} from '@joinery/core'
 import { expect, onTestFinished, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
