@@ -77,9 +77,13 @@ test('a document of an earlier release is purged at once, and keeps its log for 
   }
 })
 
-test('a request that had not seen the deletion restores the purged record', async () => {
+test('a request that had not seen a deletion restores a purged node, and is refused for a map value', async () => {
   const at = await withDeletedRecord({ limits: { historyVersionsMin: Number.POSITIVE_INFINITY } })
+  const pages = { path: ['pages'], of: 'tree' }
+  const { version } = await at.edit([{ ...pages, type: 'create', id: 'a', values: { title: 'A', tag: 'x' } }], 3)
+  await at.edit([{ ...pages, type: 'delete', id: 'a' }], version)
   await at.sweepAfter(31)
-  await at.edit([field('name', 'Cyd')], at.created)
-  expect((await at.service.get(caller, 'team')).value).toEqual({ people: { cy: { pay: 'Salary', name: 'Cyd' } } })
+  await expect(at.edit([field('name', 'Cyd')], at.created)).rejects.toMatchObject({ code: 'OP_INVALID' })
+  await at.edit([{ path: ['pages', 'a', 'tag'], of: 'lww', set: 'y' }], version)
+  expect((await at.service.get(caller, 'team')).value).toMatchObject({ pages: [{ id: 'a', title: 'A', tag: 'y' }] })
 })

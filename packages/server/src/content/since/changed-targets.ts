@@ -7,7 +7,7 @@ import { holdsTyped, setsContainer } from '../records/typed-values.ts'
 import { withMembers } from './edits.ts'
 import { innermost, setsRecord, stepsOf, targetOf } from './whole-values.ts'
 
-/** Whether an operation targets a list element, a map value or a tree node that was deleted after `since`. */
+/** Whether an operation targets a list element or tree node that was deleted after `since`. */
 export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Operation): boolean {
   const { type: kind, id: named = null } = innermost(op)
   let at: Found = past.find([])
@@ -18,8 +18,7 @@ export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Op
       const list = counterpart(at, present)
       if (!(list instanceof Rga) || list.indexOf(id) === undefined) return true
     }
-    const isKeyed = at instanceof Tree || (at instanceof OrMap && element instanceof Container)
-    if (isKeyed && element !== undefined && !childAt(counterpart(at as Container, present), step)) return true
+    if (at instanceof Tree && element !== undefined && !childAt(counterpart(at, present), step)) return true
     at = element
   }
   return false
