@@ -7,10 +7,10 @@ import { report } from './size/report.mjs'
 
 /** `all` includes the code that migrates stored data, which loads only if a browser has such data. */
 const budgets = [
-  { page: 'text', bundler: 'esbuild', first: 100_000, all: 106_000 },
-  { page: 'text', bundler: 'Vite', first: 100_000, all: 106_000 },
-  { page: 'text', bundler: 'webpack', first: 100_000, all: 106_000 },
-  { page: 'a list of records', bundler: 'esbuild', first: 110_000, all: 116_000 },
+  { page: 'text', bundler: 'esbuild', first: 111_500, all: 116_000 },
+  { page: 'text', bundler: 'Vite', first: 109_500, all: 114_000 },
+  { page: 'text', bundler: 'webpack', first: 110_500, all: 114_500 },
+  { page: 'a list of records', bundler: 'esbuild', first: 119_500, all: 124_000 },
 ]
 
 /** What encryption adds to the first load. */
@@ -22,7 +22,7 @@ const encryptionBudgets = [
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 137_300
+const TYPICAL_LIMIT_BYTES = 153_000
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'

@@ -8,7 +8,7 @@ import { cursors, sharedText, undoKeys } from '../src/index.ts'
 const schema = defineSchema({ notes: text() })
 
 async function open(url: string, id: string, name: string): Promise<void> {
-  const client = createClient({ url, tenant: 'acme', nodeId: name, limits: { presenceMsMin: 5 } })
+  const client = createClient({ url, tenant: 'acme', nodeId: name, storage: 'memory', limits: { presenceMsMin: 5 } })
   const doc = client.open(id, schema)
   await doc.loaded
   const view = new EditorView({

@@ -14,7 +14,7 @@ import { suggestionsPlugin, toggleSuggesting } from '../src/suggestions.ts'
 const schema = defineSchema({ body: richText() })
 
 async function open(url: string, id: string, name: string, color: string): Promise<void> {
-  const client = createClient({ url, tenant: 'acme', nodeId: name, limits: { presenceMsMin: 5 } })
+  const client = createClient({ url, tenant: 'acme', nodeId: name, storage: 'memory', limits: { presenceMsMin: 5 } })
   const doc = client.open(id, schema)
   await doc.loaded
   const view = new EditorView(document.body.appendChild(document.createElement('main')), {

@@ -87,7 +87,7 @@ describe('where the browser does not let anything be kept', () => {
 })
 
 describe('what a browser does to the storage', () => {
-  it('when there is no room left edits are kept, the code says so, and they are sent once there is room', async () => {
+  it('when there is no room left edits are sent, the code says so, and they are stored once there is room', async () => {
     // An origin of its own: Chromium remembers for a while what it had granted before.
     const url = otherOrigin(pageUrl())
     const tab = await newTab(browser().context, url)
@@ -102,12 +102,17 @@ describe('what a browser does to the storage', () => {
     const large = labels(10).map((label) => label + randomBytes(60_000).toString('base64'))
     await tab.edit(large)
     const full = await tab.until(({ error }) => error !== undefined, 'the quota')
-    expect(full).toMatchObject({ error: 'CLIENT_STORAGE_FULL', items: ['kept', ...large], pending: 10 })
-    expect(await stored('full')).toMatchObject({ items: ['kept'] })
-    await setQuota(100_000_000)
+    expect(full).toMatchObject({ error: 'CLIENT_STORAGE_FULL', items: ['kept', ...large] })
     expect(await tab.saved()).toBeUndefined()
-    await tab.until(({ error }) => error === undefined, 'room')
     expect(await stored('full')).toMatchObject({ items: ['kept', ...large], visits: 11 })
+    await setQuota(100_000_000)
+    await tab.until(({ error }) => error === undefined, 'room')
+    await tab.durable()
+    await tab.reload()
+    line().cut()
+    await tab.start({ url: line().url, nodeId: 'full', database: 'full', id: 'full' })
+    expect(await tab.state()).toMatchObject({ items: ['kept', ...large] })
+    line().restore()
   })
 
   it('what is deleted while it is open is written anew, with what was not sent', async () => {

@@ -45,7 +45,7 @@ function Picture({ document, file }: { readonly document: string; readonly file:
 
 const page: FilesPage = {
   start(url, nodeId, name) {
-    client = createClient({ url, tenant: 'acme', nodeId, ...(name && { storage: browserStorage({ name }) }) })
+    client = createClient({ url, tenant: 'acme', nodeId, storage: browserStorage({ name: name ?? nodeId }) })
     files = openFiles(client)
   },
   async write(document, length) {

@@ -32,7 +32,8 @@ async function start({ hasStorage = true } = {}) {
     const client = at.client(name, {
       url: line.url,
       nodeId: 'laptop',
-      ...(hasStorage && { storage }),
+      // Without a storage that answers, the client works in memory and keeps its files in the shared database.
+      storage: hasStorage ? storage : { open: async () => undefined },
       fetch: (url, init) => {
         if (init.method === 'PUT') senders.add(JSON.stringify(init.headers).includes('ben') ? 'ben' : 'ann')
         return fetch(url, init as RequestInit)

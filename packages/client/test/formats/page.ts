@@ -10,7 +10,10 @@ import { type Root, schema } from './fixture.ts'
 import { selectors } from './selectors.ts'
 import Views from './views.svelte'
 
-const doc = createClient({ url: location.hash.slice(1), tenant: 'acme', nodeId: 'page' }).open('site', schema)
+const doc = createClient({ url: location.hash.slice(1), tenant: 'acme', nodeId: 'page', storage: 'memory' }).open(
+  'site',
+  schema,
+)
 const section = () => document.body.appendChild(document.createElement('section'))
 
 const ReactView = ({ selector }: { readonly selector: (root: Root) => unknown }) =>

@@ -9,7 +9,7 @@ const clients = new Map<string, Client>()
 
 export function client(nodeId = 'me'): Client {
   const [url = '', tenant = ''] = location.hash.slice(1).split(',')
-  if (!clients.has(nodeId)) clients.set(nodeId, createClient({ url, tenant, nodeId }))
+  if (!clients.has(nodeId)) clients.set(nodeId, createClient({ url, tenant, nodeId, storage: 'memory' }))
   return clients.get(nodeId) as Client
 }
 

@@ -316,7 +316,7 @@ describe('a client', () => {
     expect(one.status.lastError).toBeUndefined()
   })
 
-  it('closes though the storage fails from then on', async () => {
+  it('closes though the storage fails from then on, and reports the edit that it loses', async () => {
     const disk = flakyStore()
     const one = client(closedUrl, 'anna', { storage: disk.store, limits })
     const doc = one.open('doc', schema)
@@ -324,7 +324,7 @@ describe('a client', () => {
     disk.isFull = true
     doc.change((root) => root.title.set('x'))
     const durable = expect(doc.durable()).rejects.toMatchObject({ code: 'CLIENT_STORAGE' })
-    await one.close()
+    await expect(one.close()).rejects.toMatchObject({ code: 'CLIENT_UNSENT' })
     await durable
     expect(one.status.lastError?.code).toBe('CLIENT_STORAGE')
   })

@@ -46,7 +46,7 @@ const closed: string[] = []
 
 /** A client that says what it opens and closes. */
 function newClient(nodeId: string, options: Partial<ClientOptions> = {}): Client {
-  const client = createClient({ url, tenant: 'acme', nodeId, limits, ...options })
+  const client = createClient({ url, tenant: 'acme', nodeId, limits, storage: 'memory', ...options })
   const open = client.open.bind(client)
   return Object.assign(client, {
     open: (...args: Parameters<typeof open>) => {
@@ -326,7 +326,7 @@ const bench = {
   },
   /** Another device, without React. */
   async elsewhere(id: string): Promise<Doc> {
-    remote ??= createClient({ url, tenant: 'acme', nodeId: 'elsewhere', limits })
+    remote ??= createClient({ url, tenant: 'acme', nodeId: 'elsewhere', limits, storage: 'memory' })
     const doc = there.get(id) ?? remote.open(id, schema)
     there.set(id, doc)
     await doc.ready
