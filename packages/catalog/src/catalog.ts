@@ -25,6 +25,7 @@ import { Combiner } from './query/combiner.ts'
 import { type QueryItem, type QueryPage, type QueryRequest, runQuery } from './query/query.ts'
 import { Table } from './query/table.ts'
 import { prepareQueries } from './query/warm-up.ts'
+import { Rescues } from './rescues.ts'
 import { ShardDocuments } from './shard-documents.ts'
 import type { Catalog, CatalogNews, CatalogOptions, CatalogStatus, PageOptions, Written } from './types.ts'
 
@@ -98,6 +99,7 @@ class RunningCatalog implements Catalog {
   readonly #conflicts: Conflicts
   readonly #combiners: readonly Combiner[]
   readonly #gatherer: Gatherer
+  readonly #rescues = new Rescues((entry, write) => this.#edit(shardOf(entry), write))
   readonly #listeners = new Set<(news: CatalogNews) => void>()
 
   constructor({ node, table, consumers, limits, store, scheduler, wallMs }: RunningOptions) {
@@ -117,7 +119,8 @@ class RunningCatalog implements Catalog {
     this.#gatherer = gatherer
     const stored = storedDocuments(node)
     const isHeld = (shard: Shard): boolean => gatherer.holds(documentOf(shard))
-    this.#documents = new ShardDocuments({ node, stored, isHeld, table, values, scheduler }, (entries, origin) => {
+    const parts = { node, stored, isHeld, table, values, scheduler, rescues: this.#rescues }
+    this.#documents = new ShardDocuments(parts, (entries, origin) => {
       for (const listener of this.#listeners) listener({ entries, origin })
     })
     this.#conflicts = new Conflicts((shard) => this.#documents.getContested(shard))
@@ -162,10 +165,15 @@ class RunningCatalog implements Catalog {
     write: (doc: Doc) => void,
   ): Promise<Written> {
     const shard = shardOf(entry)
-    const headers = await editDocument(this.node, documentOf(shard), write, options)
-    const header = headers.at(-1) as ChangeHeader
-    this.#documents.setDurable(shard, header.first + header.length - 1)
+    const header = (await this.#edit(shard, write, options)) as ChangeHeader
     return { ...entry, change: changeName(shard, header), created }
+  }
+
+  /** Resolves to the header of the durable change, or undefined if nothing was written. */
+  async #edit(shard: Shard, write: (doc: Doc) => void, options?: EditOptions): Promise<ChangeHeader | undefined> {
+    const header = (await editDocument(this.node, documentOf(shard), write, options)).at(-1)
+    if (header) this.#documents.setDurable(shard, header.first + header.length - 1)
+    return header
   }
 
   #require(entry: EntryKey): QueryItem {
@@ -217,7 +225,9 @@ class RunningCatalog implements Catalog {
 
   async apply(deltas: readonly unknown[]): Promise<Applied> {
     this.#gatherer.requireHeld()
-    return await this.#documents.using(shards, () => this.#applier.apply(deltas))
+    const applied = await this.#documents.using(shards, () => this.#applier.apply(deltas))
+    await this.#rescues.settled()
+    return applied
   }
 
   async clear(consumer: string, clearing: Clearing): Promise<number> {
@@ -241,6 +251,7 @@ class RunningCatalog implements Catalog {
   async stop(options?: StopOptions): Promise<void> {
     for (const combiner of this.#combiners) combiner.stop()
     operationsOf(this).follower.stop()
+    await this.#rescues.settled()
     await this.#documents.stop()
     await this.node.stop(options)
     this.#listeners.clear()

@@ -16,6 +16,7 @@ import { parseRow, type Row } from './model/rows.ts'
 import { documentOf, type Shard, shardIn, shards } from './model/shards.ts'
 import { entriesOf } from './model/writes.ts'
 import type { RowChange, Table } from './query/table.ts'
+import { type Rescues, survivorsOf } from './rescues.ts'
 
 type Origin = 'local' | 'remote'
 
@@ -29,6 +30,7 @@ interface OpenDocument extends ShardDocument {
 interface ShardDocumentsOptions extends Omit<IndexerOptions, 'describe'> {
   /** Returns false for a shard for which other nodes answer. */
   readonly isHeld: (shard: Shard) => boolean
+  readonly rescues: Rescues
 }
 
 /** Maximum number of shards loaded concurrently. */
@@ -40,6 +42,7 @@ export class ShardDocuments {
   readonly #isHeld: ShardDocumentsOptions['isHeld']
   readonly #table: Table
   readonly #indexer: Indexer
+  readonly #rescues: Rescues
   readonly #onChange: Listener
   readonly #documents = new Map<Shard, OpenDocument>()
   /** Documents that are not loaded, because they were evicted or the table was filled from their stored index. */
@@ -58,6 +61,7 @@ export class ShardDocuments {
     this.#isHeld = options.isHeld
     this.#table = options.table
     this.#indexer = new Indexer({ ...options, describe: (shard) => this.#describe(shard) })
+    this.#rescues = options.rescues
     this.#onChange = onChange
   }
 
@@ -249,8 +253,11 @@ export class ShardDocuments {
 
   #take(shard: Shard, rows: readonly RowChange[], origin: Origin): void {
     if (rows.length === 0) return
+    const doc = origin === 'remote' && this.#isHeld(shard) ? this.#documents.get(shard)?.doc : undefined
+    const survivors = doc && survivorsOf(doc, this.#table, rows)
     const changed = this.#table.apply(rows)
     this.#indexer.changed(shard)
+    if (survivors) this.#rescues.start(survivors)
     if (changed.length > 0 && this.#isHeld(shard)) this.#onChange(changed, origin)
   }
 

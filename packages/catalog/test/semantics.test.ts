@@ -140,19 +140,40 @@ describe('two disconnected nodes', () => {
     await a.remove(snap)
     await b.add(snap, { owner: 'b' })
     await exchange(a, b)
-    // The metadata that the removal had seen is gone.
-    expect(a.get(snap)?.metadata).toEqual({ owner: 'b' })
+    expect(a.get(snap)?.metadata).toEqual({ status: 'old', owner: 'b' })
   })
 
-  test('an update wins over a removal that has not seen it, with its own fields', async () => {
+  test('an update wins over a removal that has not seen it, and the entry stays whole', async () => {
     const [a, b] = [await catalog('a'), await catalog('b')]
     await a.add(snap, { status: 'old', size: 1 })
     await give(a, b)
     await a.remove(snap)
     await b.update(snap, { status: 'new' })
     await exchange(a, b)
-    expect(a.get(snap)?.metadata).toEqual({ status: 'new' })
+    expect(a.get(snap)?.metadata).toEqual({ status: 'new', size: 1 })
     expect(a.explain(snap).tags).toEqual([])
+  })
+
+  test('a field that is restored after a removal loses to an earlier update by a third node', async () => {
+    const [a, b, c] = [await catalog('a'), await catalog('b'), await catalog('c')]
+    await a.add(snap, { status: 'old', size: 1, owner: 'x' })
+    for (const other of [b, c]) await give(a, other)
+    await c.update(snap, { size: 2 })
+    await b.update(snap, { status: 'new' })
+    await a.remove(snap)
+    await give(a, b)
+    await give(c, b)
+    expect(b.get(snap)?.metadata).toEqual({ status: 'new', size: 2, owner: 'x' })
+  })
+
+  test('a node restores nothing if its update came before the removal of an entry that is added again', async () => {
+    const [a, b] = [await catalog('a'), await catalog('b')]
+    await b.add(snap, { status: 'old', size: 1 })
+    await give(b, a)
+    await a.remove(snap)
+    await a.add(snap, { status: 'again' })
+    await exchange(a, b)
+    expect(b.get(snap)?.metadata).toEqual({ status: 'again' })
   })
 
   test('a removal removes what it has seen, on both', async () => {

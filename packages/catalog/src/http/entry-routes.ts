@@ -82,7 +82,7 @@ function addRoutesOf(kind: Kind, to: CatalogEndpoints): void {
   addJsonEndpoint(to, `DELETE /${kind}/remove/{id}`, {
     operationId: operation('remove'),
     summary: `Remove one of the ${kind}`,
-    description: 'If another node updates the entry concurrently, it survives with only the fields of that update.',
+    description: 'If another node updates the entry concurrently, it survives with all its fields.',
     returns: written,
     query: writeQuery,
     errors: ['CATALOG_NOT_FOUND', ...writeErrors],

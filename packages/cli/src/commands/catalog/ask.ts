@@ -85,7 +85,10 @@ export interface PairOptions extends QueryOptions {
 export async function syncNodes({ other, ...target }: PairOptions, { stdout }: Environment): Promise<void> {
   const here = hostApi(target)
   const there = hostApi({ ...target, url: other })
-  printLine(stdout, `${await transfer(here, there)} deltas there, ${await transfer(there, here)} back`)
+  const [sent, received] = [await transfer(here, there), await transfer(there, here)]
+  // A node restores the fields of an entry that it has updated when the entry's removal arrives.
+  const restored = received > 0 ? await transfer(here, there) : 0
+  printLine(stdout, `${sent + restored} deltas there, ${received} back`)
 }
 
 /** Transfers pending deltas from one node to another. Returns how many the receiver applied. */
