@@ -1,7 +1,7 @@
 // Integration test: key exchanges.
 
 import { defineSchema, list, purgeExpired, struct, text } from '@joinery/core'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { addDevice, ID, startDevice, startPeople } from './support.ts'

@@ -92,7 +92,7 @@ test('keeps lost text that arrives later out of the next new block', async () =>
 test.each([
   ['deleteColumn', 'addRowAfter'],
   ['deleteRow', 'addColumnAfter'],
-] as const)('stashes %s and its undo after a lost %s', async (bens, anns) => {
+] as const)('%s and its undo leave the table as it was after a lost %s', async (bens, anns) => {
   const inCell = (editor: BoundEditor) => editor.chain().setTextSelection(behind(editor, 'c'))
   const { stashed, saved } = await repeated(
     [p('top'), table(['a', 'b'], ['c', 'd']), p('end')],
@@ -103,7 +103,7 @@ test.each([
       undo.undo()
     },
   )
-  expect([stashed.length, saved.text, saved.html.match(/<td/g)?.length]).toEqual([2, 'topabcdend', 4])
+  expect([stashed.length, saved.text, saved.html.match(/<td/g)?.length]).toEqual([0, 'topabcdend', 4])
 })
 
 test('keeps stored text out of a block that was inserted at a lost split', async () => {
