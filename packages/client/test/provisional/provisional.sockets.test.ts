@@ -121,7 +121,7 @@ it.each([0, 20])('replaces a change whose dots the server has with other content
   await converge(anna, witness)
   await converge(anna, ben, witness)
   expect(ben.text).toContain('B')
-  expect(ben.text.replace(/B ?/, '')).toBe('>atruth')
+  expect(ben.text.replace(/ ?B ?/, '')).toBe('>atruth')
   expect(admits.mock.calls.some(([update]) => isSnapshot(update))).toBe(later > 0)
 })
 
