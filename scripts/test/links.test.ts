@@ -86,6 +86,8 @@ test('guides and protocols name limits, errors and metrics that exist', () => {
     /`(\w+Max|joinery_\w+|(?:CATALOG|CLIENT|CLUSTER|CORE|DATA|NODE|REPLICATION|STORE|TRANSPORT)_[A-Z_]+[A-Z])`/g
   const unknown = pages
     .filter((page) => /^(README|SECURITY|docs\/(guides|protocol|decisions)\/[\w/-]+)\.md$/.test(page))
+    // That page also names what has been removed.
+    .filter((page) => page !== 'docs/guides/upgrading.md')
     .flatMap((page) => [...prose(join(root, page)).matchAll(names)].map(([, name = '']) => `${page}: ${name}`))
     .filter((found) => !known.has(found.split(': ')[1]) && !/: (NODE_KEY|CLUSTER_URL)$/.test(found))
   expect(unknown).toEqual([])
