@@ -155,7 +155,7 @@ it('a migration follows the edits', async () => {
 
 it('edits wait while nobody is signed in', async () => {
   const { open } = await usedDevice()
-  const tab = await open({ who: '' })
+  const tab = await open({ who: '', user: 'ann' })
   await tab.add('early')
   await tab.shows({ lastError: 'CLIENT_UNAUTHENTICATED', pending: 1, durable: 0 })
   await tab.leave()

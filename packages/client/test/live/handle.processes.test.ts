@@ -64,7 +64,7 @@ describe('a handle', () => {
   })
 
   it('is one per id, and closed when it was closed as often as opened', async () => {
-    const one = client(closedUrl, 'anna')
+    const one = client(closedUrl, 'anna', { storage: memoryStore() })
     const doc = one.open('doc', schema)
     expect(one.open('doc', schema)).toBe(doc)
     expect(() => one.open('doc', defineSchema({}))).toThrow(expect.objectContaining({ code: 'CLIENT_ARGUMENT' }))
