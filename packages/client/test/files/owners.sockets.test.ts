@@ -8,6 +8,7 @@ import { hashOf } from '../../src/files/hash.ts'
 import { type FileStorage, memoryFileStorage } from '../../src/files/storage.ts'
 import { type FileValue, openFiles } from '../../src/files.ts'
 import type { ClientOptions } from '../../src/index.ts'
+import { discard } from '../support/discard.ts'
 import { startProxy } from '../support/proxy.ts'
 
 const origin = vi.hoisted(() => ({ files: undefined as unknown as FileStorage }))
@@ -69,7 +70,7 @@ test.each([true, false])('only the person who added a file sees and sends it (st
   line.cut()
   await expect.poll(() => ann.client.status.online).toBe(false)
   const file = await ann.files().add('team', new Blob(['scan']))
-  await ann.client.close()
+  await discard(ann.client)
   line.restore()
 
   const ben = await visit('ben')
