@@ -31,16 +31,20 @@ export async function expectedLists(server: Server, user: string): Promise<Row[]
   return [rows, large.slice(0, 2)]
 }
 
-/** Size 0 deletes the ticket. */
+/** Size 0 deletes the ticket. Everybody can read a written ticket, until it is next shared. */
 export async function writeTicket(server: Server, id: string, size: number): Promise<string> {
   const body = { type: 'doc', value: { size: { type: 'lww', value: size } } }
   if (size === 0) await server.call('DELETE', `docs/${id}`, { tolerated: [404, 410] })
-  else await server.call('PUT', `docs/${id}`, { body })
+  else {
+    await server.call('PUT', `docs/${id}`, { body })
+    await server.call('PUT', `docs/${id}/access/*`, { body: { role: 'reader' } })
+  }
   return `${id} ${size}`
 }
 
 export async function shareTicket(server: Server, id: string, user: string, role?: 'reader'): Promise<string> {
   const options = { body: role && { role }, tolerated: [404, 410] }
+  await server.call('DELETE', `docs/${id}/access/*`, { tolerated: [404, 410] })
   await server.call(role ? 'PUT' : 'DELETE', `docs/${id}/access/user:${user}`, options)
   return `${id} ${role ?? 'none'}`
 }
