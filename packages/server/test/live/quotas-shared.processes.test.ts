@@ -38,6 +38,7 @@ test('documents, bytes and connections count over both, and a new limit holds on
   await here.sync.tenantLimits.set({ tenant: 'acme', settings: { connections: 2 } })
   const clients = [here.client('anna'), there.client('ben')]
   for (const client of clients) await expect.poll(() => client.status.online).toBe(true)
+  await expect.poll(async () => (await here.sync.tenantLimits.show('acme')).used).toMatchObject({ connections: 2 })
   const third = here.client('cleo')
   await expect.poll(() => third.status.lastError?.message).toContain('connections')
   const used = async (): Promise<object> => (await there.sync.tenantLimits.show('acme')).used
