@@ -80,7 +80,7 @@ describe('a client', () => {
     await before.client.close()
     await grant(at, 'user:ben', 'reader')
     await expect.poll(() => ben.access.role).toBe('reader')
-    const offline = train(() => new Promise<string>(() => {}))
+    const offline = train(() => Promise.reject(new Error('offline')))
     await offline.plan.ready
     expect(offline.plan.access.role).toBe('writer')
     add(offline.plan, 'milk')
@@ -99,7 +99,7 @@ describe('a client', () => {
     const before = train()
     await expect.poll(() => before.plan.access.role).toBe('reader')
     await before.client.close()
-    const { plan } = train(() => new Promise<string>(() => {}))
+    const { plan } = train(() => Promise.reject(new Error('offline')))
     await plan.ready
     expect([plan.access.role, plan.access.mayWrite()]).toEqual(['reader', false])
   })
