@@ -18,6 +18,8 @@ export interface WriteContext extends OperationContext {
 }
 
 export interface Past {
+  /** Whether that version has been compacted, or was not loaded because no operation needs it. */
+  readonly isMissing?: boolean
   /** Returns a container as of `since`, or undefined if it did not exist. Throws `SINCE_COMPACTED`. */
   readonly find: (container: Container) => Container | undefined
 }

@@ -6,7 +6,8 @@ import { refuse, type WriteContext } from './context.ts'
 
 /** Runs an edit of `target`. Throws `OP_INVALID` if it has changed such a value above or below the target. */
 export function keepingRemoved<R>(target: Container, op: Operation, { past, present }: WriteContext, edit: () => R): R {
-  if (past === undefined && present === undefined) return edit()
+  // Without that version, a removed key cannot be told from a new one.
+  if ((past === undefined || past.isMissing) && present === undefined) return edit()
   const isDeep = ['set', 'merge', 'patch'].includes(`${op.type}`)
   const inside = isDeep ? [...subtreeOf(target)].map((parent) => ({ parent, step: undefined })) : []
   const watched = [...placesAbove(target), ...inside].flatMap(({ parent: map, step }) => {

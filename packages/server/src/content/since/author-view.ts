@@ -72,7 +72,7 @@ export async function authorView(
     actor === copy?.doc.actor.id || (actor === doc.actor.id && counter > own)
   const find: Past['find'] = (container) => counterpart(container, copy?.doc ?? past ?? refuseCompacted())
   return {
-    past: { find },
+    past: { find, isMissing: past === undefined },
     observed: { sees: (dot) => isOwn(dot) || saw(dot), find },
     seenIds: idsIn(past, copy),
     nextParts: () => parts.shift(),
