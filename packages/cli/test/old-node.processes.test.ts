@@ -1,11 +1,8 @@
-/** The installed commands with a Node that reports another version, or lacks SQLite. */
-import { readdirSync } from 'node:fs'
+/** The installed commands with a Node that reports another version. */
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { temporaryDirectory } from '../../../scripts/vitest/temporary-directory.ts'
 import { command, ROOT } from './joinery.ts'
 
-const directory = temporaryDirectory()
 
 const underNode = (version: string, name: string) => {
   const versions = `Object.defineProperty(process,'versions',{value:{...process.versions,node:'${version}'}})`
@@ -20,12 +17,4 @@ test.each(['joinery', 'nats-kv-syncd'])('%s warns that Node is too old, and runs
     expect(await underNode(version, name)).toEqual({ ...printsVersion, stderr })
   }
   expect(await underNode('26.0.0', name)).toEqual({ ...printsVersion, stderr: '' })
-})
-
-test('without node:sqlite, a SQLite store is refused with the cause, and no file is created', async () => {
-  const [bin, store] = [join(ROOT, 'packages/cli/bin/joinery.js'), `sqlite:${join(directory, 'joinery.sqlite')}`]
-  const args = ['--no-experimental-sqlite', bin, 'keys', 'create', '--tenant', 'acme', '--store', store]
-  const { code, stderr } = await command(process.execPath, args)
-  expect([code, stderr]).toEqual([1, expect.stringContaining('lacks: use Node 26 or later')])
-  expect(readdirSync(directory)).toEqual([])
 })

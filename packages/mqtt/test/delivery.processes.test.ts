@@ -39,7 +39,7 @@ async function startFragile(plant: Awaited<ReturnType<typeof startPlant>>, proto
     insecure: false,
     logger: { info() {}, warn() {} },
   })
-  onTestFinished(agent.stop)
+  onTestFinished(() => (disk.isDead ? undefined : agent.stop()))
   await expect.poll(agent.trouble).toBeUndefined()
   toServer.cut()
   await expect.poll(agent.trouble).toBeDefined()
@@ -62,7 +62,7 @@ test.each([4, 5] as const)(
     await send('leak/cellar', true)
     await received(33)
     toBroker.cut()
-    await agent.stop()
+    await expect(agent.stop()).rejects.toMatchObject({ code: 'CLIENT_UNSENT' })
     await plant.agent(RULES, { broker: { protocolVersion: level } })
     const doc = plant.client().open('d', schema)
     await expect.poll(() => [doc.root.leaks.keys().length, doc.root.cycles.value]).toEqual([31, 13])

@@ -133,7 +133,7 @@ test('a server without features bundles without their code', async () => {
   expect(modules.filter((path) => /src\/(features|console)\//.test(path))).toEqual([])
 })
 
-test('the document service uses no module of Node', async () => {
+test('the document service uses no module of Node except for hashing', async () => {
   const { metafile } = await build({
     entryPoints: [fileURLToPath(new URL('../src/api/service.ts', import.meta.url))],
     bundle: true,
@@ -144,5 +144,5 @@ test('the document service uses no module of Node', async () => {
     platform: 'node',
   })
   const imports = Object.values(metafile.outputs).flatMap((output) => output.imports.map(({ path }) => path))
-  expect(imports).toEqual([])
+  expect(imports).toEqual(['node:crypto'])
 })

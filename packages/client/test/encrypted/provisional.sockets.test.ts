@@ -12,6 +12,7 @@ import {
   struct,
 } from '@joinery/core'
 import { describe, expect, it } from 'vitest'
+import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { carrierSchema, ENVELOPES, FILES, KEYS, piecesOf, SALTS } from '../../src/encrypted/content/carrier.ts'
 import { sealPart } from '../../src/encrypted/document/outbox.ts'
 import { bridgeOf, compact, kindsOf, manual } from './carriers.ts'
@@ -239,14 +240,17 @@ describe.each(['first', 'second'])('provisional content in a %s tab', (role) => 
 })
 
 it('does not repair a restored record with a provisional edit', async () => {
+  keepFormat1()
   const { ann, ben } = await startRoom()
-  const [hers, his] = [await openCards(ann), await openCards(ben)]
-  his.change(({ cards }) => cards.create().name.set('old'))
+  const [hers, earlier] = [await openCards(ann), await openCards(ben)]
+  earlier.change(({ cards }) => cards.create().name.set('old'))
   await converge(ann.browser, ben.browser)
   await ann.browser.setOnline(false)
-  his.undo.group(() => his.change(({ cards }) => cards.delete(0)))
-  his.undo.undo()
-  await his.saved()
+  earlier.undo.group(() => earlier.change(({ cards }) => cards.delete(0)))
+  earlier.undo.undo()
+  await earlier.saved()
+  const his = await openCards(ben)
+  await converge(ben.browser)
   hers.change(({ cards }) => cards.at(0)?.name.set('new'))
   await ann.showTo(ben)
   const repair = bridgeOf(ben.doc).compact()

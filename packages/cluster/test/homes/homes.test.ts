@@ -106,14 +106,17 @@ test('after the loss of all copies, no list looks complete until the loss is acc
   }, 'the loss is reported')
   await world.settled()
   await world.pass(10_000)
-  const incomplete = { isLost: true, nodes: ['us1', 'us2'] }
-  expect(await world.finish(eu.stats({ partial: true }))).toMatchObject({ cluster: { vms: 2 }, incomplete })
+  const stats = await world.finish(eu.stats({ partial: true }))
+  expect(stats).toMatchObject({ cluster: { vms: 2 }, incomplete: { isLost: true } })
+  // The owner that gives up first reports the loss. The other may then take the empty shards from it.
+  const nodes = stats.incomplete?.nodes ?? []
+  expect([['us1'], ['us2'], ['us1', 'us2']]).toContainEqual(nodes)
   expect(await world.finish(eu.updateVm('vm0', { cpuCores: 2 }))).toMatchObject({ cpuCores: 2 })
   expect((await world.finish(eu.conflicts({ partial: true }))).conflicts).toEqual([])
   expect(await code(world.finish(eu.getVm('vm2')))).toBe('PLACEMENT_LOST')
   expect(await code(world.finish(eu.updateVm('vm2', { cpuCores: 2 })))).toBe('PLACEMENT_LOST')
 
-  for (const node of incomplete.nodes) await world.finish(clusterRoster(world.host(node)).acceptLoss())
+  for (const node of nodes) await world.finish(clusterRoster(world.host(node)).acceptLoss())
   await world.until(async () => (await code(world.finish(eu.listVms()))) === undefined, 'lists work again')
 })
 

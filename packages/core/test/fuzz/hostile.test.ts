@@ -217,7 +217,8 @@ describe('sequences', () => {
     const text = new Text(testActor('a'))
     text.insert(0, 'x😀y')
     // As another library may.
-    const { deleteById } = Object.getPrototypeOf(Text.prototype) as Pick<Text, 'deleteById'>
+    const ofSequences = Object.getPrototypeOf(Object.getPrototypeOf(Text.prototype))
+    const { deleteById } = ofSequences as Pick<Text, 'deleteById'>
     deleteById.call(text, text.idAt(1))
     expect(text.toString()).toBe('x\ufffdy')
     text.insert(1, '-')

@@ -209,8 +209,10 @@ test.each(['forgotten', 'closed without a storage'])('edits leave the list when 
   await doc.ready
   doc.change(({ rank }) => rank.set(1))
   await expect.poll(() => list.items, OFTEN).toHaveLength(1)
-  await doc.close()
-  if (how === 'forgotten') await device.client.forget('card/1', { unsent: 'drop' })
+  if (how === 'forgotten') {
+    await doc.close()
+    await device.client.forget('card/1', { unsent: 'drop' })
+  } else await expect(doc.close()).rejects.toMatchObject({ code: 'CLIENT_UNSENT' })
   expect(list.items).toEqual([])
 })
 
