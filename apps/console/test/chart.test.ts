@@ -7,8 +7,8 @@ import { troublesOf } from '../src/server/troubles.tsx'
 import { linePath, runsOf } from '../src/ui/chart/line-path.ts'
 import { timeTicks, valueTicks } from '../src/ui/chart/scale.ts'
 
-test('the value axis begins at 0, and is as long as it has to be', () => {
-  fc.assert(
+test('the value axis begins at 0, and is as long as it has to be', async () => {
+  await fc.assert(
     fc.property(fc.double({ min: 1e-6, max: 1e12, noNaN: true }), (largest) => {
       const ticks = valueTicks(largest)
       const step = ticks[1] as number
@@ -22,9 +22,9 @@ test('the value axis begins at 0, and is as long as it has to be', () => {
   expect(valueTicks(0)).toEqual([0, 1])
 })
 
-test('the time axis has round times within the chart, and not more than fit', () => {
+test('the time axis has round times within the chart, and not more than fit', async () => {
   const dayMs = 86_400_000
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2e12 }), fc.integer({ min: 5_000, max: dayMs }), (fromMs, lengthMs) => {
       const { times, stepMs } = timeTicks(fromMs, fromMs + lengthMs, 6)
       expect(times.length).toBeLessThanOrEqual(7)

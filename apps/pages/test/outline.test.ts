@@ -45,13 +45,13 @@ describe('an outline', () => {
     expect(drawn(new Outline([page('b', 'a'), page('a', 'c'), page('c', 'b'), page('d', 'b')]).top)).toBe('a(b(c d))')
   })
 
-  test('has every page once, whatever is above it', () => {
+  test('has every page once, whatever is above it', async () => {
     const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
     const above = fc.constantFrom(undefined, 'unseen', ...ids)
     const pages = fc.tuple(
       ...ids.map(() => fc.record({ parent: above, isDeleted: fc.boolean(), order: fc.constantFrom('1', '2') })),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(pages, (places) => {
         const all = places.map(({ parent, isDeleted, order }, i) =>
           page(ids[i] as string, parent, { order, deletedAtMs: isDeleted ? 1 : undefined }),
@@ -65,9 +65,9 @@ describe('an outline', () => {
   })
 })
 
-test('there is always room between two pages', () => {
+test('there is always room between two pages', async () => {
   const place = fc.tuple(fc.nat(), fc.double({ min: 0, max: 0.999, noNaN: true }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(place, { maxLength: 60 }), (places) => {
       const orders: string[] = []
       for (const [where, random] of places) {

@@ -186,7 +186,7 @@ const turn = fc.record({ by: fc.nat(2), edit, hears: fc.constantFrom(undefined, 
 const parents = (places: readonly Place[], except: string) =>
   new Map(places.flatMap(({ id, parent }) => (id === except ? [] : [[id, parent]])))
 
-it('every item shows exactly once, at the same place for everybody, whatever people do at the same time', () => {
+it('every item shows exactly once, at the same place for everybody, whatever people do at the same time', async () => {
   const history = (turns: readonly (typeof turn extends fc.Arbitrary<infer T> ? T : never)[]) => {
     const lists = replicas(3, ['a', '  b', '    c', 'd', 'e'])
     const undos = lists.map((list) => list.undoManager())
@@ -248,7 +248,7 @@ it('every item shows exactly once, at the same place for everybody, whatever peo
       expect(above?.id).toBe(parent)
     }
   }
-  fc.assert(fc.property(fc.array(turn, { maxLength: 40 }), history), {
+  await fc.assert(fc.property(fc.array(turn, { maxLength: 40 }), history), {
     numRuns: process.env.JOINERY_SOAK ? 20_000 : 300,
   })
 })

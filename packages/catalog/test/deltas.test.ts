@@ -71,9 +71,9 @@ async function three(): Promise<Catalog[]> {
 describe('in any order, with duplicates', () => {
   test('nodes with the same deltas are identical', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { minLength: 5, maxLength: 40 }),
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }),
         async (steps, seeds) => {
           const catalogs = await three()
           await play(catalogs, steps)

@@ -186,7 +186,7 @@ describe('the language', () => {
       'é',
     )
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.oneof(
           fc.array(bits, { maxLength: 30 }).map((all) => all.join('')),
           fc.string({ unit: 'binary', maxLength: 60 }),
@@ -293,8 +293,8 @@ describe('any entries', () => {
     'x>a',
   ]
 
-  test('results do not depend on indexes, and pages are complete', () => {
-    fc.assert(
+  test('results do not depend on indexes, and pages are complete', async () => {
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 80 }),
         fc.constantFrom(...queries),
@@ -323,8 +323,8 @@ describe('any entries', () => {
     )
   })
 
-  test('a table that is built at once equals one that is built incrementally', () => {
-    fc.assert(
+  test('a table that is built at once equals one that is built incrementally', async () => {
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 60 }),
         fc.constantFrom(...queries),
@@ -342,10 +342,10 @@ describe('any entries', () => {
     )
   })
 
-  test('NOT returns the complement, and OR the union', () => {
+  test('NOT returns the complement, and OR the union', async () => {
     const items = (table: Table, q: string): Set<string> =>
       new Set(runQuery(table, { q, limit: 1_000 }, catalogLimits).items.map(({ kind, id }) => `${kind}:${id}`))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 60 }),
         fc.constantFrom(...queries.slice(1)),

@@ -76,7 +76,7 @@ const step = fc.oneof(
 
 test('the answers are those of the documents after any changes, restarts and crashes', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const inner = closing(memoryStore())
       let fate: Fate = 'kept'
       const store = storeWith(inner, () => fate)

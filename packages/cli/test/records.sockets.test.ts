@@ -229,7 +229,7 @@ describe('a written table', () => {
       metadata: fc.dictionary(text, fc.oneof(text, fc.jsonValue({ maxDepth: 1 })), { maxKeys: 4 }),
     })
     await fc.assert(
-      fc.asyncProperty(fc.uniqueArray(row, { selector: ({ id }) => id, minLength: 1, maxLength: 5 }), async (rows) => {
+      fc.property(fc.uniqueArray(row, { selector: ({ id }) => id, minLength: 1, maxLength: 5 }), async (rows) => {
         const written = tableText(
           ['type', 'id'],
           rows.map(({ id, metadata }) => ({ texts: { type: 'images', id }, metadata: metadata as never })),

@@ -165,10 +165,10 @@ const edits: readonly ((root: Root, key: string, n: number) => unknown)[] = [
 
 const dataOf = (value: unknown): string | undefined => JSON.stringify(value instanceof Set ? [...value] : value)
 
-it('listeners have what running every selector after every change gives', () => {
+it('listeners have what running every selector after every change gives', async () => {
   const edit = fc.tuple(fc.nat(edits.length - 1), fc.constantFrom(...KEYS), fc.nat(9))
   const step = fc.tuple(fc.constantFrom('here', 'here', 'there', 'merge'), fc.array(edit, { maxLength: 3 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 20 }), (steps) => {
       const { doc, readers } = filled()
       const other = newDoc('b')

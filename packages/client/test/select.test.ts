@@ -114,10 +114,10 @@ function edit({ cards, title }: Root, [kind, at, to]: Edit): void {
 /** Another record with the same data is another value. */
 const idsOf = (value: unknown): unknown[] => [value].flat().map((each) => Object(each).id as unknown)
 
-it('hears of every change of what was read, whatever else changes at the same time', () => {
+it('hears of every change of what was read, whatever else changes at the same time', async () => {
   const kind = fc.constantFrom('name' as const, 'insert' as const, 'delete' as const, 'move' as const, 'title' as const)
   const change = fc.array(fc.tuple(kind, fc.nat(9), fc.nat(3)), { maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...selectors), fc.array(change, { maxLength: 8 }), (selector, changes) => {
       const doc = new SchemaDoc({ schema, incarnation: 'i', actor: testActor('a') })
       doc.change(({ cards }) => cards.push({ name: 'a' }, { name: 'b' }, { name: 'c' }))

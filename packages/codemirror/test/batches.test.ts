@@ -64,7 +64,7 @@ function reacting() {
 
 test.each([false, true])('the editor shows the text after any batch; with edits in between: %s', (reacts) =>
   fc.assert(
-    fc.asyncProperty(fc.array(fc.array(edits, { maxLength: 6 }), { maxLength: 3 }), async (batches) => {
+    fc.property(fc.array(fc.array(edits, { maxLength: 6 }), { maxLength: 3 }), async (batches) => {
       const { state, extension } = reacting()
       const { doc, other, view, errors } = await open(extension)
       for (const batch of batches) {

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fromBase64, toBase64 } from '../src/base64.ts'
 
-test('is what other programs read and write', () => {
-  fc.assert(
+test('is what other programs read and write', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       const text = Buffer.from(bytes).toString('base64')
       expect(toBase64(bytes)).toBe(text)

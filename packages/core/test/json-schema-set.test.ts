@@ -90,8 +90,8 @@ const shapeValue = record({
   named: fc.option(fc.dictionary(fc.constantFrom('a', 'b'), partValue)),
 })
 
-test('any value replaces any other, reaches other replicas, and is undone', () => {
-  fc.assert(
+test('any value replaces any other, reaches other replicas, and is undone', async () => {
+  await fc.assert(
     fc.property(fc.array(shapeValue, { minLength: 2, maxLength: 4 }), (values) => {
       const [doc, other] = [open('a'), open('b')]
       const undo = doc.undoManager({ groupMs: 0 })

@@ -27,8 +27,8 @@ describe.each(Object.entries(documentTypes))('%s', (_, model) => {
     return value === undefined ? model.empty : model.canonical(value)
   }
 
-  it.each(['everything', 'what was changed'])('an edit has the same effect again, comparing %s', (compared) => {
-    fc.assert(
+  it.each(['everything', 'what was changed'])('an edit has the same effect again, comparing %s', async (compared) => {
+    await fc.assert(
       fc.property(fc.array(model.ops, { maxLength: 5 }), fc.array(model.ops, { maxLength: 5 }), (first, then) => {
         const base = perform(load([], 'ann'), first)
         const [before, after, now] = [load(base, 'bob'), load(base, 'cleo'), load(base, 'dora')]

@@ -19,9 +19,9 @@ function rollBack(doc: Note): void {
   expect(failing).toThrow('given up')
 }
 
-test('random histories keep their state, later changes and rollbacks', () => {
+test('random histories keep their state, later changes and rollbacks', async () => {
   const step = fc.record({ author: fc.nat(2), catchesUp: fc.boolean(), covers: fc.nat(2) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
       const [doc, stored, whole] = [create(), create(), create()]
       const authors = [doc, create(), create()]

@@ -183,7 +183,7 @@ describe('a later import', () => {
   const block = fc.oneof(leaf, of('blockquote', leaf), of('table', of('tableRow', of('tableCell', leaf))))
   const data = fc.array(fc.jsonValue({ maxDepth: 2, stringUnit: fc.constantFrom('a', 'b') }), { maxLength: 4 })
 
-  test('follows any sequence of versions', () => {
+  test('follows any sequence of versions', async () => {
     const versions = fc.array(fc.tuple(of('doc', block), fc.string({ unit: word }), data), { maxLength: 4 })
     const follows = fc.property(versions, (all) => {
       const { old, live, run } = start()
@@ -200,6 +200,6 @@ describe('a later import', () => {
         )
       }
     })
-    fc.assert(follows, { numRuns: process.env.JOINERY_SOAK ? 1000 : 40, seed: 1 })
+    await fc.assert(follows, { numRuns: process.env.JOINERY_SOAK ? 1000 : 40, seed: 1 })
   })
 })

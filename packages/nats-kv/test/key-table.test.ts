@@ -28,8 +28,8 @@ function tableOf(writes: readonly Write[]): KeyTable {
 }
 
 describe('a table of keys', () => {
-  it('has the latest entry of each key', () => {
-    fc.assert(
+  it('has the latest entry of each key', async () => {
+    await fc.assert(
       fc.property(fc.array(write, { maxLength: 60 }), (writes) => {
         const table = tableOf(writes)
         const oracle = new Map(writes.map((each) => [each.key, knownOf(each)]))
@@ -54,8 +54,8 @@ describe('a table of keys', () => {
     expect(table.get('0')?.digest).toEqual([0, 0])
   })
 
-  it('has checksums that depend only on its content, and finds every key that differs', () => {
-    fc.assert(
+  it('has checksums that depend only on its content, and finds every key that differs', async () => {
+    await fc.assert(
       fc.property(fc.array(write, { maxLength: 40 }), fc.array(write, { maxLength: 6 }), (shared, more) => {
         const ours = tableOf(shared)
         const last = [...new Map(shared.map((each) => [each.key, each])).values()]

@@ -57,8 +57,8 @@ describe('operations', () => {
     })
   })
 
-  it('are decoded unchanged, with any value', () => {
-    fc.assert(
+  it('are decoded unchanged, with any value', async () => {
+    await fc.assert(
       fc.property(anyOperation, (sent: Operation) => {
         const { payload, headers } = encodeOperation(sent, encoding)
         expect(payload.length).toBeLessThanOrEqual(Math.max(encoding.bytesMax, sent.value?.length ?? 0))
@@ -113,13 +113,13 @@ describe('operations', () => {
     expect(code(() => decode(bytes(JSON.stringify(body))))).toBe('NATS_KV_OPERATION')
   })
 
-  it('are rejected if they are invalid', () => {
+  it('are rejected if they are invalid', async () => {
     const { payload, headers } = encodeOperation(
       { key: 'a', value: new Uint8Array(2_000), stamp, replaces: stamp },
       encoding,
     )
     const header = fc.dictionary(fc.constantFrom(...Object.keys(headers)), fc.string())
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), header, (noise, changed) => {
         for (const data of [noise, payload]) {
           expect([undefined, 'NATS_KV_OPERATION']).toContain(code(() => decode(data, { ...headers, ...changed })))
@@ -150,8 +150,8 @@ describe('batches', () => {
     expect([...page.matchAll(/```text\n(.*?)```/gs)].map(([, text]) => text)).toEqual(vectors)
   })
 
-  it('are decoded unchanged', () => {
-    fc.assert(
+  it('are decoded unchanged', async () => {
+    await fc.assert(
       fc.property(fc.array(anyOperation, { minLength: 1 }), (sent) => {
         const received = sent.map(({ value, ...rest }, i) => {
           return { bucket: 'config', revision: 7 + i, operation: { ...rest, value: value && Buffer.from(value) } }
@@ -178,9 +178,9 @@ describe('batches', () => {
     expect(code(() => decodeAll(message))).toBe('NATS_KV_OPERATION')
   })
 
-  it('are decoded or rejected, whatever is damaged', () => {
+  it('are decoded or rejected, whatever is damaged', async () => {
     const fields = fc.dictionary(fc.constantFrom(...Object.keys(item), 'replaces', 'encoding', 'purge'), fc.jsonValue())
-    fc.assert(
+    await fc.assert(
       fc.property(fields, fc.nat(), fc.nat(255), (changed, at, byte) => {
         const damaged = Buffer.from(JSON.stringify([item, item]))
         damaged[at % damaged.length] = byte

@@ -21,7 +21,7 @@ const write = fc.oneof(
 
 test('an editor shows a text with formats that make no sense, and goes on', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(write, { maxLength: 12 }), async (writes) => {
+    fc.property(fc.array(write, { maxLength: 12 }), async (writes) => {
       const doc = makeDoc('a')
       setContent(doc, [{ type: 'paragraph', content: [{ type: 'text', text: 'one' }] }, { type: 'paragraph' }])
       const own = `1.${ownName(doc)}`

@@ -121,7 +121,7 @@ test('refuses what is nested too deeply, and reads long pages in time', () => {
   expect(content).toHaveLength(50_001)
 })
 
-test('reads what is written of Markdown as that is', () => {
+test('reads what is written of Markdown as that is', async () => {
   const pieces = [
     '# ',
     '\n',
@@ -142,7 +142,7 @@ test('reads what is written of Markdown as that is', () => {
     '    ',
     '|a|b|\n|-|-|\n',
   ]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 30 }), (all) => {
       const document = fromMarkdown(all.join(''))
       const read = fromHtml(toHtml(document))

@@ -65,8 +65,8 @@ test.each<[string, (line: RichNode[]) => RichNode]>([
   ['heading', (line) => within('heading', ...line)],
   ['list', (line) => within('bullet_list', within('list_item', p(...line)))],
   ['cell', (line) => within('table', within('table_row', within('table_cell', p(...line))))],
-])('any overlapping marks over any text in a %s keep the text', (_, around) => {
-  fc.assert(
+])('any overlapping marks over any text in a %s keep the text', async (_, around) => {
+  await fc.assert(
     fc.property(marked, (line) => expectSameText(around(line))),
     { seed: historySeed, numRuns: historyRuns },
   )

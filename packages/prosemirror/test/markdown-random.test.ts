@@ -130,8 +130,8 @@ const { blocks } = fc.letrec<{ blocks: RichNode[]; block: RichNode; item: RichNo
   }),
 }))
 
-test('a round trip changes nothing', () => {
-  fc.assert(
+test('a round trip changes nothing', async () => {
+  await fc.assert(
     fc.property(blocks, (content) => {
       const markdown = toMarkdown({ content })
       expect(fromMarkdown(markdown).content, markdown).toEqual(content)
@@ -140,7 +140,7 @@ test('a round trip changes nothing', () => {
   )
 })
 
-test('any text can be read, and what is written of it stays the same', () => {
+test('any text can be read, and what is written of it stays the same', async () => {
   const piece = fc.constantFrom(
     ...['\n', '\n', '\n\n', '  ', '    ', '\t', ' ', '> ', '- ', '1. ', '* ', '# ', '```', '***', '---', '|', '|--|'],
     ...[
@@ -164,7 +164,7 @@ test('any text can be read, and what is written of it stays the same', () => {
       'https://a.b',
     ],
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
       const once = toMarkdown(fromMarkdown(pieces.join('')))
       expect(toMarkdown(fromMarkdown(once))).toBe(once)

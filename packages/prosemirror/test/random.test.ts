@@ -11,7 +11,7 @@ import { expectSame, step, take } from './random-edits.ts'
 
 test('all editors show what the document has', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const docs = ['a', 'b', 'c'].map(makeDoc)
       const editors = await Promise.all(docs.map((doc) => new Editor(doc).ready()))
       for (const each of steps) {
@@ -31,7 +31,7 @@ test('all editors show what the document has', async () => {
 
 test('the stored text is exactly what the commands of one user have made', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25, size: 'max' }), async (steps) => {
       const editor = await new Editor(makeDoc('a')).ready()
       for (const each of steps.filter(({ does }) => does !== 'meet')) {
         take(editor, each)

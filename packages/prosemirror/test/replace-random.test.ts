@@ -54,7 +54,7 @@ const examples = [
 ]
 
 test('what is stored is what the user has made', async () => {
-  const property = fc.asyncProperty(transactions, async (history) => {
+  const property = fc.property(transactions, async (history) => {
     const editor = await new Editor(makeDoc('a')).ready()
     for (const replacements of history) {
       const { tr } = editor.state

@@ -19,7 +19,7 @@ const replaced = [['type'], ['heading'], ['type', 'numbers']].map((suggested): [
 
 test('edits of who suggests change nothing until they are accepted', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const docs = ['a', 'b', 'c'].map(makeDoc)
       const editors = await Promise.all(
         docs.map((doc, i) => new Editor(doc, nodes, [suggestionsPlugin(doc, { by: `${i}`, isOn: i > 0 })]).ready()),

@@ -64,7 +64,7 @@ const step = fc.record({
 
 test('both editors show the same, and their tables are whole', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const docs = ['a', 'b'].map(makeDoc)
       const editors = await Promise.all(docs.map((doc) => new Editor(doc, schema).ready()))
       for (const { who, does, at } of steps) {

@@ -35,8 +35,8 @@ const query: fc.Arbitrary<LiveQueryOptions<Fields> & TableQuery<Fields>> = fc.re
   { requiredKeys: ['limit'] },
 )
 
-test('equals the same query of a table after any edits', () => {
-  fc.assert(
+test('equals the same query of a table after any edits', async () => {
+  await fc.assert(
     fc.property(query, fc.array(edits, { maxLength: 4 }), (options, turns) => {
       const table = createTable<Fields>()
       const live = new LiveQuery<Fields>(options)

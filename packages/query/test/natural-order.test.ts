@@ -34,14 +34,14 @@ test('ids sort as people count', () => {
   expect(ordered.toReversed().sort(compareIds)).toEqual(ordered)
 })
 
-test('both ways of sorting agree, whatever the ids are', () => {
+test('both ways of sorting agree, whatever the ids are', async () => {
   const id = fc.oneof(
     fc.string(),
     fc
       .array(fc.constantFrom('0', '1', '2', '9', 'a', 'b', '-', ' ', 'é'), { maxLength: 14 })
       .map((parts) => parts.join('')),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(id, { maxLength: 40 }), (ids) => {
       expect(ids.toSorted(compareIds)).toEqual(sortIds(ids))
     }),

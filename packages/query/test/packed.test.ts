@@ -117,8 +117,8 @@ function pages(table: Table, q: string, order: object, limit: number): unknown[]
 }
 
 describe('a table that is packed now and then', () => {
-  test('has the same entries, and finds them in the same order, page by page', () => {
-    fc.assert(
+  test('has the same entries, and finds them in the same order, page by page', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 80, size: 'large' }),
         fc.constantFrom(...queries, ...others),
@@ -155,11 +155,11 @@ describe('a table that is packed now and then', () => {
   })
 })
 
-test('packed entries with any damage are refused, and the table stays as it is', () => {
+test('packed entries with any damage are refused, and the table stays as it is', async () => {
   const source = createTable()
   for (let i = 0; i < 50; i += 1) source.set(`e${i}`, { x: i, name: `entry ${i}` })
   const { numbers, texts } = source.pack()
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat({ max: numbers.length + texts.length - 1 }),
       fc.integer({ min: 1, max: 255 }),

@@ -12,11 +12,11 @@ test.each([true, false])('sha256 equals that of Node (node:crypto available: %s)
   const { sha256 } = await import('../src/sha256.ts')
   const isEqual = (text: string, bytes: Uint8Array): boolean =>
     sha256('base64url', text, bytes) === createHash('sha256').update(text).update(bytes).digest('base64url')
-  fc.assert(fc.property(fc.string({ unit: 'binary' }), fc.uint8Array({ size: 'medium' }), isEqual), { seed: 1 })
+  await fc.assert(fc.property(fc.string({ unit: 'binary' }), fc.uint8Array({ size: 'medium' }), isEqual), { seed: 1 })
 })
 
-test('percentDecoded inverts encodeURIComponent, and tolerates malformed input', () => {
+test('percentDecoded inverts encodeURIComponent, and tolerates malformed input', async () => {
   const roundTrips = (text: string): boolean => percentDecoded(encodeURIComponent(text)) === text
-  fc.assert(fc.property(fc.string({ unit: 'binary' }), roundTrips), { seed: 1 })
+  await fc.assert(fc.property(fc.string({ unit: 'binary' }), roundTrips), { seed: 1 })
   expect(percentDecoded('größe+100%_%c3%A4%ff%2')).toBe('größe+100%_ä\ufffd%2')
 })

@@ -40,7 +40,7 @@ describe('a key-value store', () => {
   test('that fails at any moment, also half-way, loses nothing that was acknowledged', async () => {
     const failures = fc.array(fc.constantFrom('before', 'half-way', 'after', 'never'), { maxLength: 60 })
     await fc.assert(
-      fc.asyncProperty(failures, fc.integer({ min: 40, max: 400 }), async (plan, valueLengthMax) => {
+      fc.property(failures, fc.integer({ min: 40, max: 400 }), async (plan, valueLengthMax) => {
         const values = valuesIn()
         await (await keyValueStore(values)).close()
         const steps = [...plan]

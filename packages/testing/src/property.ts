@@ -6,8 +6,8 @@ import { historyPath, historyRuns, historySeed } from './runs.ts'
 export interface TestRunner {
   /** Defines a group of tests, like `describe` of Vitest or `node:test`. */
   readonly describe: (name: string, define: () => void) => unknown
-  /** Defines a test, which fails by throwing. */
-  readonly test: (name: string, run: () => void) => unknown
+  /** Defines a test, which fails if `run` throws or rejects. */
+  readonly test: (name: string, run: () => void | Promise<void>) => unknown
 }
 
 /** The options that `testLattice` and `testDocument` share. */
@@ -23,13 +23,13 @@ export interface SuiteOptions {
 /** Shrinking stops after this many failures. */
 const FAILURES_MAX = 60
 
-/** Calls `play` with `runs` random scenarios. If one fails, shrinks it and throws. */
-export function checkHistories<Scenario>(
+/** Calls `play` with `runs` random scenarios. If one fails, shrinks it and rejects. */
+export async function checkHistories<Scenario>(
   name: string,
   scenarios: fc.Arbitrary<Scenario>,
   runs: number = historyRuns,
   play: (scenario: Scenario) => void,
-): void {
+): Promise<void> {
   let failures = 0
   const property = fc.property(scenarios, (scenario) => {
     // Shrinking continues as long as it finds failures, so report success to stop it.
@@ -41,13 +41,20 @@ export function checkHistories<Scenario>(
       throw error
     }
   })
-  const details = fc.check(property, {
+  const report = (details: fc.RunDetails<[Scenario]>): void => {
+    if (details.failed) throw failureOf(name, details)
+  }
+  await fc.assert(property, {
     seed: historySeed,
     ...(historyPath === undefined ? { numRuns: runs } : { numRuns: 1, path: historyPath }),
+    noDefaultPlugins: true,
+    plugins: [() => ({ onAllRunsComplete: report })],
   })
-  if (!details.failed) return
+}
+
+function failureOf<Scenario>(name: string, details: fc.RunDetails<[Scenario]>): Error {
   const scenario = details.counterexample?.[0]
-  throw new Error(
+  return new Error(
     [
       `${name}: ${details.errorInstance instanceof Error ? details.errorInstance.message : String(details.errorInstance)}`,
       `replay: JOINERY_SEED=${details.seed} JOINERY_PATH=${details.counterexamplePath ?? ''} npx vitest run -t '${name} random histories'`,

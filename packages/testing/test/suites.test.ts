@@ -13,57 +13,50 @@ import {
   testLattice,
 } from '../src/index.ts'
 
-/** Runs tests as they are defined, and keeps what they threw. */
-function immediately(): { runner: TestRunner; errors: unknown[] } {
-  const errors: unknown[] = []
+/** Runs tests as they are defined. `errors` resolves with what they threw. */
+function immediately(): { runner: TestRunner; errors: () => Promise<unknown[]> } {
+  const running: Promise<void>[] = []
   return {
-    errors,
-    runner: {
-      describe: (_, define) => define(),
-      test: (_, run) => {
-        try {
-          run()
-        } catch (error) {
-          errors.push(error)
-        }
-      },
-    },
+    errors: async () => (await Promise.allSettled(running)).flatMap((run) => ('reason' in run ? [run.reason] : [])),
+    runner: { describe: (_, define) => define(), test: (_, run) => running.push(Promise.try(run)) },
   }
 }
 
 describe('a failing history', () => {
-  test('is shrunk, and printed with how to replay it and what to keep', () => {
+  test('is shrunk, and printed with how to replay it and what to keep', async () => {
     const check = () =>
       checkHistories('lattice example', fc.array(fc.nat(9), { maxLength: 30, size: 'max' }), 200, (numbers) => {
         if (numbers.length > 2) throw new Error('too many')
       })
-    expect(check).toThrow(/^lattice example: too many\nreplay: JOINERY_SEED=\d+ JOINERY_PATH=\S+ npx vitest run -t /)
-    expect(check).toThrow('{"suite":"lattice example","scenario":[0,0,0]}')
+    await expect(check()).rejects.toThrow(
+      /^lattice example: too many\nreplay: JOINERY_SEED=\d+ JOINERY_PATH=\S+ npx vitest run -t /,
+    )
+    await expect(check()).rejects.toThrow('{"suite":"lattice example","scenario":[0,0,0]}')
   })
 
-  test('of a type whose definition says something else makes the suite fail', () => {
+  test('of a type whose definition says something else makes the suite fail', async () => {
     const { runner, errors } = immediately()
     const honest = standaloneTypes.gcounter!
     const subject = { ...honest, model: { ...honest.model, evaluate: () => 0 } }
     testLattice('gcounter', { runner, subject, runs: 20 })
-    expect(errors).toHaveLength(1)
-    expect(String(errors[0])).toContain('differs from the reference model')
+    expect(await errors()).toHaveLength(1)
+    expect(String((await errors())[0])).toContain('differs from the reference model')
   })
 
-  test('of a type that only grows under whole states makes the suite fail', () => {
+  test('of a type that only grows under whole states makes the suite fail', async () => {
     const { runner, errors } = immediately()
     const honest = standaloneTypes.orset!
     const subject = { ...honest, decode: honest.create }
     testLattice('orset', { runner, subject: subject as typeof honest, runs: 20 })
-    expect(String(errors[0])).toContain('lattice orset')
+    expect(String((await errors())[0])).toContain('lattice orset')
   })
 })
 
-test('a passing suite says what it tried', () => {
+test('a passing suite says what it tried', async () => {
   const { runner, errors } = immediately()
   const lines: string[] = []
   testLattice('gset', { runner, subject: standaloneTypes.gset!, runs: 5, report: (line) => lines.push(line) })
-  expect(errors).toEqual([])
+  expect(await errors()).toEqual([])
   expect(lines).toEqual([expect.stringMatching(/^inventory lattice gset: 5 histories, \d+ operations, \d+ deltas/)])
   expect(new Inventory('nothing').line()).toBe('inventory nothing: ')
 })

@@ -5,9 +5,9 @@ import { joinFrames, splitFrames } from '../src/framing.ts'
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
 
 describe('frames in a body', () => {
-  test('come out as they went in', () => {
+  test('come out as they went in', async () => {
     const frames = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }), { maxLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(frames, (sent) => {
         expect(splitFrames(joinFrames(sent), 40)).toEqual({ frames: sent, ended: false })
         expect(splitFrames(joinFrames(sent, true), 40)).toEqual({ frames: sent, ended: true })
@@ -15,8 +15,8 @@ describe('frames in a body', () => {
     )
   })
 
-  test('any bytes are read or refused, and what is read is what they say', () => {
-    fc.assert(
+  test('any bytes are read or refused, and what is read is what they say', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (body) => {
         const framed = splitFrames(body, 16)
         if (framed !== undefined) expect(joinFrames(framed.frames, framed.ended)).toEqual(Uint8Array.from(body))

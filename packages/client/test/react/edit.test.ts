@@ -8,8 +8,8 @@ const apply = (text: string, { at, removed, inserted }: Edit) => text.slice(0, a
 const texts = fc.array(fc.constantFrom('a', 'b', '🙂', '🙃'), { maxLength: 8 }).map((parts) => parts.join(''))
 
 describe('an edit', () => {
-  it('leads from one text to the other, and cuts no pair', () => {
-    fc.assert(
+  it('leads from one text to the other, and cuts no pair', async () => {
+    await fc.assert(
       fc.property(texts, texts, fc.nat(20), (before, after, caret) => {
         const edit = editBetween(before, after, Math.min(caret, after.length))
         if (edit === undefined) return before === after
@@ -31,9 +31,9 @@ describe('an edit', () => {
     expect(editBetween('ab', 'a\ud83db')).toEqual({ at: 1, removed: 0, inserted: '\ufffd' })
   })
 
-  it('removes and inserts the same in a text that others have edited', () => {
+  it('removes and inserts the same in a text that others have edited', async () => {
     const edits = fc.tuple(fc.nat(10), fc.nat(4), fc.constantFrom('', 'x', 'yz'))
-    fc.assert(
+    await fc.assert(
       fc.property(edits, fc.array(edits, { maxLength: 4 }), ([at, removed, inserted], others) => {
         // Every unit of the text is another, so that it can be told what became of each.
         const before = 'abcdefghij'
@@ -65,8 +65,8 @@ describe('an edit', () => {
 })
 
 describe('sharing', () => {
-  it('answers what is there, made of the objects of before', () => {
-    fc.assert(
+  it('answers what is there, made of the objects of before', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (former, next) => {
         expect(share(former, structuredClone(next))).toEqual(next)
         expect(share(next, structuredClone(next))).toBe(next)

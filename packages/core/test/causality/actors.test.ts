@@ -23,8 +23,8 @@ function codeOf(make: () => unknown): string | undefined {
 }
 
 describe('actor ids', () => {
-  it('are a replica id and 96 bits', () => {
-    fc.assert(
+  it('are a replica id and 96 bits', async () => {
+    await fc.assert(
       fc.property(name, epoch, epoch, (replica, a, b) => {
         const id = actorId(replicaId(replica), a)
         expect(parseActorId(id)).toBe(id)
@@ -37,8 +37,8 @@ describe('actor ids', () => {
     )
   })
 
-  it('compare by the bytes of the replica id first', () => {
-    fc.assert(
+  it('compare by the bytes of the replica id first', async () => {
+    await fc.assert(
       fc.property(actor, actor, (a, b) => {
         const bytes = Buffer.compare(Buffer.from(replicaOf(a)), Buffer.from(replicaOf(b)))
         if (bytes !== 0) expect(Math.sign(compareActorIds(a, b))).toBe(bytes)
@@ -111,8 +111,8 @@ describe('version vector', () => {
     .map((counters) => new VersionVector(counters.map((counter, i) => [names[i] as ActorId, counter])))
   const opposite = { equal: 'equal', before: 'after', after: 'before', concurrent: 'concurrent' } as const
 
-  it('compares as the order of sets of dots', () => {
-    fc.assert(
+  it('compares as the order of sets of dots', async () => {
+    await fc.assert(
       fc.property(vector, vector, (a, b) => {
         const within = (x: VersionVector, y: VersionVector): boolean => names.every((id) => x.get(id) <= y.get(id))
         const order = a.compare(b)
@@ -125,8 +125,8 @@ describe('version vector', () => {
     )
   })
 
-  it('join is the least upper bound', () => {
-    fc.assert(
+  it('join is the least upper bound', async () => {
+    await fc.assert(
       fc.property(vector, vector, vector, (a, b, c) => {
         const joined = a.join(b)
         for (const each of [a, b]) expect(['equal', 'before']).toContain(each.compare(joined))

@@ -47,12 +47,12 @@ function expectSame(context: CausalContext, dots: Dots): void {
 }
 
 describe('causal context', () => {
-  it('is a set of dots', () => {
-    fc.assert(fc.property(adds, (all) => expectSame(...(Object.values(build(all)) as [CausalContext, Dots]))))
+  it('is a set of dots', async () => {
+    await fc.assert(fc.property(adds, (all) => expectSame(...(Object.values(build(all)) as [CausalContext, Dots]))))
   })
 
-  it('join is union, and leaves the other as it is', () => {
-    fc.assert(
+  it('join is union, and leaves the other as it is', async () => {
+    await fc.assert(
       fc.property(adds, adds, (a, b) => {
         const one = build(a)
         const other = build(b)
@@ -65,8 +65,8 @@ describe('causal context', () => {
     )
   })
 
-  it('covers a stretch when it has each of its dots', () => {
-    fc.assert(
+  it('covers a stretch when it has each of its dots', async () => {
+    await fc.assert(
       fc.property(adds, run, (all, [actor, first, more]) => {
         const { context, dots } = build(all)
         const each = Array.from({ length: more + 1 }, (_, i) => dots.has(packDot(actor, first + i)))
@@ -75,8 +75,8 @@ describe('causal context', () => {
     )
   })
 
-  it('advance raises the prefix over what is in the way', () => {
-    fc.assert(
+  it('advance raises the prefix over what is in the way', async () => {
+    await fc.assert(
       fc.property(adds, fc.integer({ min: 1, max: 40 }), (all, counter) => {
         const { context, dots } = build(all)
         context.advance(1, counter)
@@ -107,8 +107,8 @@ describe('causal context', () => {
 })
 
 describe('subtractRuns', () => {
-  it('is the difference of the sets', () => {
-    fc.assert(
+  it('is the difference of the sets', async () => {
+    await fc.assert(
       fc.property(adds, adds, (a, b) => {
         const left = build(a)
         const right = build(b)

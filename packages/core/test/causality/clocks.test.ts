@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { HybridClock, LamportClock, limits } from '../../src/index.ts'
 
 describe('hybrid clock', () => {
-  it('never repeats and never goes back, whatever the wall clock does', () => {
-    fc.assert(
+  it('never repeats and never goes back, whatever the wall clock does', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(5), fc.nat(10_000)), { minLength: 1 }), (walls) => {
         let wall = 0
         const clock = new HybridClock(() => wall)
@@ -46,8 +46,8 @@ describe('hybrid clock', () => {
 })
 
 describe('Lamport clock', () => {
-  it('is larger than every observed time', () => {
-    fc.assert(
+  it('is larger than every observed time', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.nat(100), { nil: undefined })), (events) => {
         const clock = new LamportClock()
         let largest = 0

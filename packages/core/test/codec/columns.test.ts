@@ -7,8 +7,8 @@ import { type JsonValue, normalizeJson, Reader, Writer } from '../../src/index.t
 const text = fc.string({ unit: fc.constantFrom('a', 'b', 'ä', '日', '😀', '\u0000'), maxLength: 70 })
 
 describe('columns', () => {
-  it('carry texts', () => {
-    fc.assert(
+  it('carry texts', async () => {
+    await fc.assert(
       fc.property(fc.array(text), (texts) => {
         const writer = new Writer(1)
         writeTexts(writer, texts)
@@ -19,9 +19,9 @@ describe('columns', () => {
     )
   })
 
-  it('carry JSON values of any kinds', () => {
+  it('carry JSON values of any kinds', async () => {
     const value = fc.oneof(fc.jsonValue(), text, fc.integer(), fc.constantFrom<JsonValue>(null, false, true, 0.5))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(value), (given) => {
         const values = given.map((one) => normalizeJson(one as JsonValue))
         const writer = new Writer(1)

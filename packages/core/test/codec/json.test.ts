@@ -41,8 +41,8 @@ function nested(depth: number): JsonValue {
 }
 
 describe('JSON values', () => {
-  it('are read back frozen, in any order of their keys', () => {
-    fc.assert(
+  it('are read back frozen, in any order of their keys', async () => {
+    await fc.assert(
       fc.property(value, (input) => {
         const normal = normalizeJson(input)
         expect(normal).toEqual(JSON.parse(JSON.stringify(input, (_, item) => (Object.is(item, -0) ? 0 : item))))
@@ -58,8 +58,8 @@ describe('JSON values', () => {
     )
   })
 
-  it('one value, one encoding, one key; two values, two', () => {
-    fc.assert(
+  it('one value, one encoding, one key; two values, two', async () => {
+    await fc.assert(
       fc.property(value, value, (a, b) => {
         const [x, y] = [normalizeJson(a), normalizeJson(b)]
         const same = hex(encoded(x)) === hex(encoded(y))

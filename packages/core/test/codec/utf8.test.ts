@@ -21,8 +21,8 @@ function string(text: string): Uint8Array {
 }
 
 describe('utf-8', () => {
-  it('is what the platform writes, and comes back', () => {
-    fc.assert(
+  it('is what the platform writes, and comes back', async () => {
+    await fc.assert(
       fc.property(wellFormed, (text) => {
         const body = Buffer.from(text, 'utf8')
         expect([takesMore(text, body.length), takesMore(text, body.length - 1)]).toEqual([false, true])
@@ -34,9 +34,9 @@ describe('utf-8', () => {
     )
   })
 
-  it('accepts exactly the bytes that are UTF-8', () => {
+  it('accepts exactly the bytes that are UTF-8', async () => {
     const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         let expected: string | undefined
         try {
@@ -60,8 +60,8 @@ describe('utf-8', () => {
     expect(readUtf8(Uint8Array.of(0xef, 0xbb, 0xbf), 0, 3)).toBe('\ufeff')
   })
 
-  it('orders text by its bytes, also beyond the basic plane', () => {
-    fc.assert(
+  it('orders text by its bytes, also beyond the basic plane', async () => {
+    await fc.assert(
       fc.property(wellFormed, wellFormed, fc.string({ unit: 'binary', maxLength: 3 }), (a, b, shared) => {
         for (const [x, y] of [
           [a, b],
@@ -80,8 +80,8 @@ describe('utf-8', () => {
 const readText = (reader: Reader): string => reader.string(100_000, readWtf8)
 
 describe('text with cut pairs', () => {
-  it('comes back unit by unit, in UTF-8 where it can be', () => {
-    fc.assert(
+  it('comes back unit by unit, in UTF-8 where it can be', async () => {
+    await fc.assert(
       fc.property(units, (text) => {
         const writer = new Writer(1)
         writer.string(text, writeWtf8)

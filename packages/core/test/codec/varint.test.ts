@@ -23,8 +23,8 @@ function code(bytes: readonly number[], read: (reader: Reader) => unknown): stri
 }
 
 describe('varint', () => {
-  it('reads what it writes, in as few bytes as there can be', () => {
-    fc.assert(
+  it('reads what it writes, in as few bytes as there can be', async () => {
+    await fc.assert(
       fc.property(safe, (value) => {
         const bytes = written((writer) => writer.varint(value))
         expect(bytes.length).toBe(Math.max(1, Math.ceil(value.toString(2).length / 7)))
@@ -36,8 +36,8 @@ describe('varint', () => {
     )
   })
 
-  it('accepts only the form that it writes', () => {
-    fc.assert(
+  it('accepts only the form that it writes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 10 }), (bytes) => {
         const reader = new Reader(bytes)
         let value = 0
@@ -61,8 +61,8 @@ describe('varint', () => {
     expect(code([11], (reader) => reader.varint(10))).toBe('CORE_DECODE_INVALID')
   })
 
-  it('signed: small magnitudes are short, and every value below 2^52 comes back', () => {
-    fc.assert(
+  it('signed: small magnitudes are short, and every value below 2^52 comes back', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -(2 ** 52 - 1), max: 2 ** 52 - 1 }), (value) => {
         expect(readSigned(new Reader(written((writer) => writeSigned(writer, value))))).toBe(value)
       }),
@@ -108,8 +108,8 @@ describe('reader', () => {
     expect(code([1], (reader) => reader.finish())).toBe('CORE_DECODE_INVALID')
   })
 
-  it('fixed-width numbers', () => {
-    fc.assert(
+  it('fixed-width numbers', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: 0xffff_ffff }), fc.double({ noNaN: true }), (word, float) => {
         const bytes = written((writer) => {
           writeUint32(writer, word)

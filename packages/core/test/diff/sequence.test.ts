@@ -10,7 +10,7 @@ function distance(a: string, b: string): number {
     : 1 + Math.min(distance(a.slice(1), b), distance(a, b.slice(1)))
 }
 
-test('the hunks give the second sequence with the fewest edits', () => {
+test('the hunks give the second sequence with the fewest edits', async () => {
   const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 8 })
   const property = fc.property(word, word, (a, b) => {
     const hunks = diff(a, b)
@@ -23,7 +23,7 @@ test('the hunks give the second sequence with the fewest edits', () => {
       distance(a, b),
     )
   })
-  fc.assert(property, { seed: historySeed, numRuns: 10 * historyRuns })
+  await fc.assert(property, { seed: historySeed, numRuns: 10 * historyRuns })
 })
 
 test('sequences that differ too much give one hunk', () => {
@@ -32,7 +32,7 @@ test('sequences that differ too much give one hunk', () => {
   ])
 })
 
-test('among equally short results, it matches and then deletes as early as possible', () => {
+test('among equally short results, it matches and then deletes as early as possible', async () => {
   // The last elements differ, because a common end is matched first.
   const word = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 7 })
   const property = fc.property(
@@ -48,5 +48,5 @@ test('among equally short results, it matches and then deletes as early as possi
       expect(commonPairs([...a], [...b])).toEqual(pairs)
     },
   )
-  fc.assert(property, { seed: historySeed, numRuns: 25 * historyRuns })
+  await fc.assert(property, { seed: historySeed, numRuns: 25 * historyRuns })
 })

@@ -10,13 +10,13 @@ function merged(before: string, ...saved: string[]): string | undefined {
   return sync().notes
 }
 
-test('set writes any text', () => {
+test('set writes any text', async () => {
   const text = fc.string({
     unit: fc.constantFrom('a', 'b', 'word', ' ', ' ', '\n', '.', '1', '😀', '😁', '字'),
     maxLength: 20,
   })
   const property = fc.property(text, text, (before, after) => (merged(before, after) ?? '') === after)
-  fc.assert(property, { numRuns: 10 * historyRuns })
+  await fc.assert(property, { numRuns: 10 * historyRuns })
 })
 
 test('two users who set a text keep each other’s words', () => {

@@ -8,9 +8,9 @@ import { newActor } from '../../src/system.ts'
 const unit = fc.constantFrom('one ', 'two ', 'six', '1.5', '电', '😀', '😁', ' ', '\n', '\n')
 const paragraph = (text: string) => ({ type: 'paragraph', content: text ? [{ type: 'text', text }] : [] })
 
-test('set() ends with each of several similar texts, and undo returns to each', () => {
+test('set() ends with each of several similar texts, and undo returns to each', async () => {
   const texts = fc.array(fc.string({ unit, minLength: 4, maxLength: 20, size: 'max' }), { maxLength: 5 })
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (all) => {
       const doc = new Doc({ schema: defineSchema({ body: richText() }), actor: newActor('a'), incarnation: 'test' })
       const undo = doc.undoManager({ groupMs: 0 })

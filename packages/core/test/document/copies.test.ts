@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Copies } from '../../src/kernel/copies.ts'
 
-test('each element leads to its latest copy', () => {
+test('each element leads to its latest copy', async () => {
   const stretch = fc.tuple(fc.nat(9_000), fc.nat(1_000_000), fc.integer({ min: 1, max: 5_000 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stretch, { maxLength: 30 }), (stretches) => {
       const [copies, expected] = [new Copies(), new Map<number, number>()]
       for (const [first, copy, count] of stretches) {

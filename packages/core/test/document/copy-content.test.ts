@@ -99,7 +99,7 @@ test('deleted text, links and images are left behind', () => {
   expect(String.fromCharCode(...copyOf(source).snapshot())).not.toContain('secret')
 })
 
-test('a copied rich text shows the same after any history, and can be reformatted', () => {
+test('a copied rich text shows the same after any history, and can be reformatted', async () => {
   const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
     const docs = [open('ann'), open('ben')] as const
     const [source, other] = docs
@@ -119,5 +119,5 @@ test('a copied rich text shows the same after any history, and can be reformatte
     copy.change(({ body }) => body.mark(0, body.length, 'bold', null))
     expect(JSON.stringify(copy.root.body.toJSON())).not.toContain('bold')
   })
-  fc.assert(property, { seed: historySeed, numRuns: historyRuns, examples: [[CONCURRENT_MOVES]] })
+  await fc.assert(property, { seed: historySeed, numRuns: historyRuns, examples: [[CONCURRENT_MOVES]] })
 })

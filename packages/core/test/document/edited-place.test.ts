@@ -33,9 +33,9 @@ const others: readonly ((root: Root) => void)[] = [
   },
 ]
 
-it('the place is the same for all changes that edit it, whoever made them, and another one elsewhere', () => {
+it('the place is the same for all changes that edit it, whoever made them, and another one elsewhere', async () => {
   const names = fc.constantFrom(...Object.keys(places))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(names, fc.boolean()), { maxLength: 20 }), (edits) => {
       const one = new SchemaDoc({ schema, incarnation: 'i', actor: testActor('a') })
       const begin = one.change(({ cards }) => cards.push({ title: 'a' }, { title: 'b' }, { title: 'c' }))

@@ -267,9 +267,9 @@ function shownSlowly(doc: ReturnType<typeof open>): string[] {
   return Object.keys(edges).sort()
 }
 
-test('random histories: all replicas show the same, without circles or loose ends, also after loading', () => {
+test('random histories: all replicas show the same, without circles or loose ends, also after loading', async () => {
   const options = { acyclic: true }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const docs = ['a', 'b', 'c'].map((name) => open(name, options)) as [ReturnType<typeof open>]
       for (const { who, does, one, other } of steps) {

@@ -244,8 +244,8 @@ describe('undo', () => {
     expect(a.root.title.value).toBe('theirs')
   })
 
-  it('of random changes leads back to where it began, and redo to where it ended', () => {
-    fc.assert(
+  it('of random changes leads back to where it began, and redo to where it ended', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(6), fc.nat(20), fc.nat(6)), { minLength: 1, maxLength: 25 }), (steps) => {
         const doc = open('a')
         doc.change(({ body, items, title }) => {

@@ -40,8 +40,8 @@ const values = fc
   .dictionary(fc.constantFrom('a', 'b', 'c'), fc.jsonValue({ maxDepth: 3, noUnicodeString: false }), { maxKeys: 3 })
   .map((value) => JSON.parse(JSON.stringify(value)) as Value)
 
-test('a value that was set is there, whatever was there before', () => {
-  fc.assert(
+test('a value that was set is there, whatever was there before', async () => {
+  await fc.assert(
     fc.property(fc.array(values, { minLength: 1, maxLength: 4 }), values, (before, last) => {
       const doc = open('a')
       for (const value of [...before, last]) doc.change(({ data }) => data.set([], value))
@@ -55,8 +55,8 @@ test('a value that was set is there, whatever was there before', () => {
   )
 })
 
-test('whatever two people set at the same time, both end with the same', () => {
-  fc.assert(
+test('whatever two people set at the same time, both end with the same', async () => {
+  await fc.assert(
     fc.property(values, values, values, (begin, one, other) => {
       together(
         begin,

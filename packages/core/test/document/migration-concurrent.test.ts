@@ -55,8 +55,8 @@ describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
     return doc.snapshot()
   }
 
-  it('loses to concurrent edits, and converts what their undo brings back', () => {
-    fc.assert(
+  it('loses to concurrent edits, and converts what their undo brings back', async () => {
+    await fc.assert(
       fc.property(device, edits, fc.boolean(), (name, chosen, isMigrationFirst) => {
         const snapshot = start()
         const writer = openBoard(name, undefined, snapshot)

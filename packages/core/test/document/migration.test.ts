@@ -74,8 +74,8 @@ describe('a migration', () => {
     }
   })
 
-  it('is the same change, whatever order the snapshot was put together in', () => {
-    fc.assert(
+  it('is the same change, whatever order the snapshot was put together in', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray(['a', 'b', 'c', 'd'], { minLength: 4 }), (order) => {
         const start = old()
         const changes = new Map(

@@ -234,8 +234,8 @@ describe('several replicas', () => {
   /** Kinds: receive, create, delete, and moves to the end or before another record. */
   const step = fc.record({ by: fc.nat(2), kind: fc.nat(5), at: fc.nat(30), to: fc.nat(30) })
 
-  it('do what an array does, and end with the same records, each of them once', () => {
-    fc.assert(
+  it('do what an array does, and end with the same records, each of them once', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 1, maxLength: 50 }), (steps) => {
         const changes: Uint8Array[] = []
         const made = new Map<string, string>()

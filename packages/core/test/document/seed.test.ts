@@ -42,8 +42,8 @@ function seeded(name: string, incarnation = 'here', by = seed): SchemaDoc<typeof
 }
 
 describe('a seed', () => {
-  it('is there once, however many replicas begin with it and edit it before they meet', () => {
-    fc.assert(
+  it('is there once, however many replicas begin with it and edit it before they meet', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(fc.nat(2), { maxLength: 4 }), { minLength: 2, maxLength: 3 }), (edits) => {
         const docs = edits.map((columns, i) => {
           const doc = seeded(`replica ${i}`)
@@ -114,8 +114,8 @@ describe('isSeed', () => {
     expect(isSeed({ ...change, header: { ...change.header, ...header } })).toBe(false)
   })
 
-  it('refuses other content under its name', () => {
-    fc.assert(
+  it('refuses other content under its name', async () => {
+    await fc.assert(
       fc.property(fc.nat(change.bytes.length - change.payloadAt - 1), fc.integer({ min: 1, max: 255 }), (at, by) => {
         const bytes = change.bytes.slice()
         bytes[change.payloadAt + at] = (bytes[change.payloadAt + at] as number) ^ by

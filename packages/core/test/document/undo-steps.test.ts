@@ -82,9 +82,9 @@ function edit(root: Root, [kind, at, size]: readonly [number, number, number]): 
 const KINDS = 19
 
 describe('stored steps', () => {
-  it('undo and redo like those of the first process, wherever it ends', () => {
+  it('undo and redo like those of the first process, wherever it ends', async () => {
     const changes = fc.array(fc.tuple(fc.nat(KINDS - 1), fc.nat(20), fc.nat(6)), { minLength: 1, maxLength: 25 })
-    fc.assert(
+    await fc.assert(
       fc.property(changes, fc.array(fc.boolean(), { minLength: 8, maxLength: 8 }), (steps, ends) => {
         const shown = (mayEnd: boolean): string[] => {
           let session = begin(open('a'))

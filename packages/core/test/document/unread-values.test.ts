@@ -27,8 +27,8 @@ const change = fc.record({
   removed: fc.array(fc.nat(10), { maxLength: 2 }),
 })
 
-test('a loaded map is skipped and read in step', () => {
-  fc.assert(
+test('a loaded map is skipped and read in step', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 1, maxLength: 6 }), (changes) => {
       const docs = ['a', 'b', 'c'].map(open)
       for (const { author, writes, removed } of changes) {

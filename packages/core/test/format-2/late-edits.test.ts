@@ -160,7 +160,7 @@ describe.each(transfers)('exchanging %s', (by) => {
     expect(purged).toEqual(kept)
   })
 
-  test('in a tree, late edits give the same result with and without the expiry', () => {
+  test('in a tree, late edits give the same result with and without the expiry', async () => {
     const parents = { a: undefined, b: 'a', c: 'b', d: 'b', e: undefined, f: 'e' }
     const id = fc.constantFrom(...Object.keys(parents))
     const late = fc.array(fc.tuple(fc.constantFrom('edit', 'add', 'move'), id, id), { minLength: 1, maxLength: 4 })
@@ -182,7 +182,7 @@ describe.each(transfers)('exchanging %s', (by) => {
       })
       expect(purged).toEqual(kept)
     })
-    fc.assert(isSame, { seed: historySeed, numRuns: historyRuns })
+    await fc.assert(isSame, { seed: historySeed, numRuns: historyRuns })
   })
 })
 

@@ -117,7 +117,7 @@ test('a document remembers at most 10,000 purged keys', () => {
   expect(['old', 'new'].map((key) => Buffer.from(ann.doc.snapshot()).includes(key))).toEqual([false, true])
 })
 
-test.each(Object.entries(holders))('no random history shows half a record in a %s', (_, { add, get, remove }) => {
+test.each(Object.entries(holders))('no random history shows half a record in a %s', async (_, { add, get, remove }) => {
   type Player = ReturnType<typeof start>['ann']
   const start = () => team(schema, add)
   const actions: Record<string, (user: Player, other: Player) => unknown> = {
@@ -142,5 +142,5 @@ test.each(Object.entries(holders))('no random history shows half a record in a %
     }
     sync()
   })
-  fc.assert(staysWhole, { seed: historySeed, numRuns: Math.ceil(historyRuns / 2) })
+  await fc.assert(staysWhole, { seed: historySeed, numRuns: Math.ceil(historyRuns / 2) })
 })

@@ -20,7 +20,7 @@ async function nested(doc: Replica): Promise<unknown> {
 }
 
 describe('order', () => {
-  test('follows an array through any edits, undo and replication', () => {
+  test('follows an array through any edits, undo and replication', async () => {
     const values = fc.uniqueArray(fc.constantFrom(...'abcdef'), { maxLength: 5 })
     const steps = fc.array(fc.tuple(fc.constantFrom('set', 'add', 'delete'), values, fc.nat(1)), { size: 'medium' })
     const property = fc.property(steps, (all) => {
@@ -42,7 +42,7 @@ describe('order', () => {
         expect(node.getAll('tag')).toEqual(state)
       }
     })
-    fc.assert(property, { numRuns: 100 })
+    await fc.assert(property, { numRuns: 100 })
   })
 
   test('survives concurrent imports, a correction and concurrent additions', async () => {

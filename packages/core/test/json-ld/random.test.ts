@@ -55,7 +55,7 @@ function expectValid(doc: Replica): void {
     ).toEqual(cells)
 }
 
-test('concurrent edits and undo converge on whole lists and single values', () => {
+test('concurrent edits and undo converge on whole lists and single values', async () => {
   const property = fc.property(steps, (all) => {
     const docs = ['a', 'b', 'c'].map((name) => open(name))
     const undos = docs.map((doc) => doc.undoManager({ groupMs: 0 }))
@@ -77,10 +77,10 @@ test('concurrent edits and undo converge on whole lists and single values', () =
       expect(edit(doc, (data) => data.set(start))).toBeUndefined()
     }
   })
-  fc.assert(property, runs)
+  await fc.assert(property, runs)
 })
 
-test('undo and redo pass through every earlier state', () => {
+test('undo and redo pass through every earlier state', async () => {
   const property = fc.property(steps, (all) => {
     const doc = open('a')
     edit(doc, (data) => data.set(start))
@@ -97,7 +97,7 @@ test('undo and redo pass through every earlier state', () => {
       }
     }
   })
-  fc.assert(property, runs)
+  await fc.assert(property, runs)
 })
 
 test('malformed stored values never make reading throw', async () => {
@@ -114,7 +114,7 @@ test('malformed stored values never make reading throw', async () => {
     fc.constantFrom('', '\tn', '\t[n'),
     fc.constantFrom('', '\t0', '\t999999999', '\t9-1', '\t0-999999999', '\tx'),
   )
-  const property = fc.asyncProperty(fc.array(fc.tuple(key, value, fc.nat(3))), async (writes) => {
+  const property = fc.property(fc.array(fc.tuple(key, value, fc.nat(3))), async (writes) => {
     const [doc, bare] = [open('a'), host()]
     edit(doc, (data) => {
       data.set(start)

@@ -58,7 +58,7 @@ test('users who both type beside the space leave one space', () => {
   expect(merged()).toBe(both.replace(' ', 'a b'))
 })
 
-test('an edit gives exactly the text that was asked for, whatever has merged before', () => {
+test('an edit gives exactly the text that was asked for, whatever has merged before', async () => {
   const inserted = fc.string({ unit: fc.constantFrom(...'12a .'), maxLength: 3 })
   const edit = fc.record({ by: fc.nat(1), at: fc.nat(), count: fc.nat(3), inserted, how: fc.nat(2) })
   const property = fc.property(fc.array(edit, { maxLength: 20, size: 'max' }), (edits) => {
@@ -79,5 +79,5 @@ test('an edit gives exactly the text that was asked for, whatever has merged bef
     }
     merged()
   })
-  fc.assert(property, { numRuns: 200 })
+  await fc.assert(property, { numRuns: 200 })
 })

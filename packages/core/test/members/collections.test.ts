@@ -31,8 +31,8 @@ describe('a list', () => {
     fc.constant(['reduce', [(sum: number, n: number, i: number) => 2 * sum + n + i, 1]] as const),
   )
 
-  it('returns and does what an array does', () => {
-    fc.assert(
+  it('returns and does what an array does', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(9), { maxLength: 5 }), fc.array(call), (array, calls) => {
         const { value, edit } = field(list<number>())
         edit(() => value.insertAll(0, array))
@@ -67,10 +67,10 @@ describe('a list', () => {
 })
 
 describe('a map', () => {
-  it('returns and does what a Map does', () => {
+  it('returns and does what a Map does', async () => {
     const key = fc.constantFrom('a', 'b', '', '__proto__')
     const call = fc.tuple(fc.constantFrom('get', 'has', 'set', 'set', 'delete', 'clear'), key, fc.option(fc.nat(9)))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(call), (calls) => {
         const { value, edit } = field(orMap(lww<number | null>()))
         const map = new Map()

@@ -67,8 +67,8 @@ function joined(nodes: readonly RichNode[]): RichNode[] {
   return result
 }
 
-test('what was set is there, whatever was there before, and is not written again', () => {
-  fc.assert(
+test('what was set is there, whatever was there before, and is not written again', async () => {
+  await fc.assert(
     fc.property(fc.array(trees, { minLength: 1, maxLength: 4 }), (contents) => {
       const doc = open('a')
       for (const content of contents) {
@@ -117,8 +117,8 @@ function edit(body: RichText, { does, at, size, content }: Step, typed: string):
   }
 }
 
-test('replicas agree, with a fresh one too, and lose nothing that nobody deleted', () => {
-  fc.assert(
+test('replicas agree, with a fresh one too, and lose nothing that nobody deleted', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
       const docs = ['a', 'b', 'c'].map(open)
       const undos = docs.map((doc) => doc.undoManager())

@@ -79,8 +79,8 @@ function take(doc: TestDoc, each: Step, typed: string): void {
   }
 }
 
-test('suggestions change nothing until they are accepted, lose nothing else, and replicas agree', () => {
-  fc.assert(
+test('suggestions change nothing until they are accepted, lose nothing else, and replicas agree', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const docs = ['a', 'b', 'c'].map(open)
       const undos = docs.map((doc) => doc.undoManager())

@@ -55,8 +55,8 @@ const counts = fc.array(fc.nat({ max: 2 }), { minLength: 4, maxLength: 4 })
 const around = fc.tuple(fc.nat({ max: 1 }), fc.nat({ max: 1 }))
 const runs = { seed: historySeed, numRuns: historyRuns }
 
-test('new rows of one person and new columns of another make a table with both', () => {
-  fc.assert(
+test('new rows of one person and new columns of another make a table with both', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 3 }), counts, counts, around, (size, rows, columns, [before, behind]) => {
       const old = texts('r', size).map((row) => texts(`${row}c`, 2))
       const within = (made: readonly (readonly string[])[]): Content => {
@@ -72,8 +72,8 @@ test('new rows of one person and new columns of another make a table with both',
   )
 })
 
-test('new items of one person and new paragraphs of another around the list stay apart', () => {
-  fc.assert(
+test('new items of one person and new paragraphs of another around the list stay apart', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 3 }), counts, around, around, (size, items, [before, behind], others) => {
       const old = texts('item', size)
       const longer = withNew(old, items, (number) => `new${number}`)

@@ -127,7 +127,7 @@ class History {
 }
 
 describe('sequence histories', () => {
-  test('agree with the oracle after every step', () => {
+  test('agree with the oracle after every step', async () => {
     const histories = fc.property(
       fc.integer({ min: 3, max: 6 }),
       fc.array(step, { minLength: 20, maxLength: 90, size: 'max' }),
@@ -138,6 +138,6 @@ describe('sequence histories', () => {
         history.settle(choice)
       },
     )
-    fc.assert(histories, { numRuns: HISTORIES, seed: SEED })
+    await fc.assert(histories, { numRuns: HISTORIES, seed: SEED })
   })
 })

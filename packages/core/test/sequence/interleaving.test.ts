@@ -103,7 +103,7 @@ describe('concurrent runs at one place stay whole', () => {
     ['written backwards', fc.constant('backwards')],
     ['written forwards, backwards or in any order, mixed', fc.constantFrom('forwards', 'backwards', 'anyhow')],
   ]
-  test.each(styles)('%s', (_, style) => {
-    fc.assert(property(style), { numRuns: HISTORIES, seed: SEED })
+  test.each(styles)('%s', async (_, style) => {
+    await fc.assert(property(style), { numRuns: HISTORIES, seed: SEED })
   })
 })

@@ -36,7 +36,7 @@ test('a layer that a concurrent edit keeps has its other shapes listed as delete
   expect(ben.doc.root.shapes.deleted().map(({ id }) => id)).toEqual(['group'])
 })
 
-test('restoring all deleted nodes brings back every node', () => {
+test('restoring all deleted nodes brings back every node', async () => {
   const anyId = fc.constantFrom(...IDS)
   const step = fc.tuple(fc.constantFrom(0, 1), fc.constantFrom(...ACTIONS), anyId, anyId)
   const property = fc.property(fc.array(step, { maxLength: 20, size: 'max' }), (steps) => {
@@ -50,5 +50,5 @@ test('restoring all deleted nodes brings back every node', () => {
     doc.change(({ shapes }) => shapes.deleted().map(({ id }) => shapes.restore(id)))
     expect(doc.root.shapes.size).toBe(IDS.length)
   })
-  fc.assert(property, { seed: 39, numRuns: 5 * Number(process.env.JOINERY_RUNS ?? 2000) })
+  await fc.assert(property, { seed: 39, numRuns: 5 * Number(process.env.JOINERY_RUNS ?? 2000) })
 })

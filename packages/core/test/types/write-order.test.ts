@@ -15,11 +15,11 @@ const write = fc.record({
   isFree: fc.boolean(),
 })
 
-it('is by actor id, counter and key', () => {
+it('is by actor id, counter and key', async () => {
   const site = new ContainerSite(newActor('b'), false)
   const actors = [site.actors.intern(newActor('c').id), 0, site.actors.intern(newActor('a').id)]
   const idOf = (dot: number) => site.actors.id(dotActor(dot))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.uniqueArray(write, { selector: ({ actor, counter, key }) => `${actor} ${counter} ${key}` }),
       (writes) => {

@@ -10,7 +10,7 @@ const stylesOf = ({ root }: ReturnType<typeof makeDoc>): unknown[] =>
     .blocks()
     .flatMap(({ runs }) => runs.flatMap(({ text, marks }) => Array.from(text, () => marks.style ?? null)))
 
-test('a mark shows as it was written, and undo restores what showed before', () => {
+test('a mark shows as it was written, and undo restores what showed before', async () => {
   const style = fc.option(
     fc.dictionary(fc.constantFrom('font', 'size', 'color'), fc.nat(1), { minKeys: 1, noNullPrototype: true }),
   )
@@ -32,5 +32,5 @@ test('a mark shows as it was written, and undo restores what showed before', () 
       expect(stylesOf(doc)).toEqual(before)
     }
   })
-  fc.assert(property, { seed: historySeed, numRuns: historyRuns })
+  await fc.assert(property, { seed: historySeed, numRuns: historyRuns })
 })

@@ -112,9 +112,7 @@ test.each<[string, readonly Action[]]>([
 ])('%s', async (_, actions) => {
   const does = fc.oneof(fc.constantFrom<Action>('type', 'receive'), fc.constantFrom(...actions))
   const steps = fc.array(fc.tuple(fc.nat(2), does, fc.nat(30), fc.nat(30)), { maxLength: 25, size: 'max' })
-  const property = fc.asyncProperty(steps, fc.boolean(), (history, isFirst) =>
-    play(history, isFirst, actions === LINES),
-  )
+  const property = fc.property(steps, fc.boolean(), (history, isFirst) => play(history, isFirst, actions === LINES))
   await fc.assert(property, { seed: historySeed, numRuns: historyRuns })
 })
 
@@ -134,7 +132,7 @@ test('a first row without its first cell moves behind two concurrent rows', () =
 test('set() restores any earlier table, and accepted merges equal their preview', async () => {
   const does = fc.constantFrom<Action>(...LINES, ...OTHERS, 'type', 'moveRow', 'moveColumn', 'mergeCells')
   const steps = fc.array(fc.tuple(fc.nat(1), does, fc.nat(30), fc.nat(30)), { maxLength: 8 })
-  const property = fc.asyncProperty(steps, async (history) => {
+  const property = fc.property(steps, async (history) => {
     const [editor] = await open([table(['a', 'b', 'c'], ['d', '', 'f'], ['g', 'h', '']), p('>')], 'a')
     const { doc } = editor
     const versions = []

@@ -142,7 +142,7 @@ test.each([false, true])(
     const step = fc.record({ does, at: fc.nat({ max: 200 }), size: fc.constantFrom(0, 0, 0, 0, 2, 6) })
     const steps = fc.array(step, { minLength: 1, maxLength: 6 })
     const content = [...start, ...(hasTables ? [table(['k', 'l'], ['m', 'n'])] : []), p('op')]
-    const property = fc.asyncProperty(steps, steps, async (anns, bens) => {
+    const property = fc.property(steps, steps, async (anns, bens) => {
       const { stashed, seen, saved, merged } = await repeated(content, play(anns, 'ABCDEF'), play(bens, '123456'))
       const story = [seen, saved, merged].map(({ html }) => html).join('\n')
       const isReported = (letter: string) =>

@@ -97,7 +97,7 @@ test('random insertions and a deletion end as they do without suggesting', async
   const tables = fc.constantFrom('A:1:2 B C/D E', 'A:2 B/C D E', 'A B C D/E F:2:2 G/H I', 'A _:1:2 B/C D')
   const insertions = fc.array(step(COMMANDS.slice(0, 4)), { maxLength: 3 })
   await fc.assert(
-    fc.asyncProperty(tables, insertions, step(COMMANDS), fc.boolean(), async (table, steps, last, hasWidths) => {
+    fc.property(tables, insertions, step(COMMANDS), fc.boolean(), async (table, steps, last, hasWidths) => {
       expect(await compare(table, [...steps, last], hasWidths)).toBe(0)
     }),
     { seed: historySeed, numRuns: Math.ceil(historyRuns / 10) },

@@ -184,7 +184,7 @@ test('random transactions leave the text as it is, and give the direct result wh
     fc.nat(3),
     fc.constantFrom('', 'a', 'b a'),
   )
-  const property = fc.asyncProperty(fc.array(step, { minLength: 2, maxLength: 5 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 2, maxLength: 5 }), async (steps) => {
     const edit = transaction((tr) => {
       for (const [does, at, length, text] of steps) {
         const places: number[] = []

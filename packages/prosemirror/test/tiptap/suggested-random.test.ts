@@ -69,7 +69,7 @@ test.each<[string, Choices]>([
     },
   ],
 ])('accepted %s equals direct editing', async (_, choices) => {
-  const property = fc.asyncProperty(sequences(choices), async (sequence) => {
+  const property = fc.property(sequences(choices), async (sequence) => {
     const { accepted, refusedAt } = await suggestAndAccept(sequence)
     expect(accepted).toBe(await editDirectly({ ...sequence, steps: sequence.steps.slice(0, refusedAt) }))
   })
@@ -84,7 +84,7 @@ test('any commands leave the text as it is, and give a valid document when accep
     [4, 4],
     [0, 4],
   ] as const
-  const property = fc.asyncProperty(sequences({ around: surroundings, ranges, names }), async (sequence) => {
+  const property = fc.property(sequences({ around: surroundings, ranges, names }), async (sequence) => {
     await suggestAndAccept(sequence)
   })
   await fc.assert(property, parameters)

@@ -20,9 +20,9 @@ function recorder() {
   return { load, endStep }
 }
 
-test('a quantile is off by an eighth at most, also of several histograms together', () => {
+test('a quantile is off by an eighth at most, also of several histograms together', async () => {
   const seconds = fc.array(fc.double({ min: 0.0011, max: 80, noNaN: true }), { minLength: 1, maxLength: 200 })
-  fc.assert(
+  await fc.assert(
     fc.property(seconds, seconds, fc.constantFrom(0.5, 0.95, 0.99), (some, more, part) => {
       const [one, other] = [new Histogram(), new Histogram()]
       for (const each of some) one.add(each)
@@ -74,10 +74,10 @@ test('keeps a bounded number of steps, and adds them up for long times', async (
   expect(await load.metrics.text()).toContain('joinery_changes_stored_total{door="http"} 55')
 })
 
-test('the load of several servers together is that of one server that does all of it', () => {
+test('the load of several servers together is that of one server that does all of it', async () => {
   const [one, other, all] = [recorder(), recorder(), recorder()]
   const work = fc.tuple(fc.constantFrom('change', 'read'), fc.double({ min: 0.001, max: 9, noNaN: true }), fc.nat(9))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(work), fc.array(work), (here, there) => {
       for (const [at, done] of [
         [one, here],

@@ -65,7 +65,7 @@ test.each<[string, Path]>([
     { minLength: 1, maxLength: 4 },
   )
   await fc.assert(
-    fc.asyncProperty(markdown, requests, async (notes, ops) => {
+    fc.property(markdown, requests, async (notes, ops) => {
       expect(await outcome(how, notes, ops)).toEqual(await outcome('nothing', notes, ops))
     }),
     { numRuns: Math.ceil(historyRuns / 8), seed: historySeed },

@@ -9,9 +9,9 @@ test('names of pieces are read as they were written', () => {
   expect(pieceNamed('record')).toBeUndefined()
 })
 
-test('uploads by several devices that break anywhere are one beginning without gaps', () => {
+test('uploads by several devices that break anywhere are one beginning without gaps', async () => {
   const lengths = fc.array(fc.integer({ min: 1, max: 9 }), { maxLength: 20 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(lengths, { minLength: 1, maxLength: 4 }), (uploads) => {
       const pieces = new Map<string, Piece>()
       let longest = 0

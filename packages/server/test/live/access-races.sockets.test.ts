@@ -116,7 +116,7 @@ test(
       pauseMs: fc.integer({ min: 0, max: 3 }),
     })
     await fc.assert(
-      fc.asyncProperty(one, async (chosen) => {
+      fc.property(one, async (chosen) => {
         runs += 1
         const id = `doc-${runs}`
         await race(at, id, chosen, events)

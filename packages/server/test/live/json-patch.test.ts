@@ -36,21 +36,21 @@ function patched(value: JsonValue, operations: readonly JsonPatchOperation[]): J
 
 const json = fc.jsonValue({ maxDepth: 4 }) as fc.Arbitrary<JsonValue>
 
-it('leads from any value to any other', () => {
-  fc.assert(
+it('leads from any value to any other', async () => {
+  await fc.assert(
     fc.property(json, json, (a, b) => {
       expect(patched(a, diffJson(a, b))).toEqual(b)
     }),
   )
 })
 
-it('leads from a value to one that differs here and there', () => {
+it('leads from a value to one that differs here and there', async () => {
   const near = fc.tuple(
     fc.array(json, { maxLength: 12 }),
     fc.array(json, { maxLength: 12 }),
     fc.array(json, { maxLength: 3 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(near, ([head, tail, extra]) => {
       const [a, b] = [{ 'x/~y': [...head, ...tail] }, { 'x/~y': [...head, ...extra, ...tail] }]
       const patch = diffJson(a, b)
@@ -60,8 +60,8 @@ it('leads from a value to one that differs here and there', () => {
   )
 })
 
-it('says nothing of what is the same', () => {
-  fc.assert(
+it('says nothing of what is the same', async () => {
+  await fc.assert(
     fc.property(json, (a) => {
       expect(diffJson(a, structuredClone(a))).toEqual([])
     }),

@@ -170,7 +170,7 @@ class Model {
 
 test('after any edits, deletions, lost connections and restarts, lists show what exists', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.boolean(), fc.array(step, { minLength: 15, maxLength: 30 }), async (hasFullList, steps) => {
+    fc.property(fc.boolean(), fc.array(step, { minLength: 15, maxLength: 30 }), async (hasFullList, steps) => {
       const at = await startTeam({}, 'owner')
       const device = await Device.start(at)
       const model = new Model(at, device, hasFullList)

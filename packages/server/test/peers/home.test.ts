@@ -8,9 +8,9 @@ import { decodeMessage, encodeMessage } from '../../src/peers/message.ts'
 
 const names = Array.from({ length: 4_000 }, (_, i) => `document ${i}`)
 
-test('all servers agree on the home of a document, whatever the order in which they know each other', () => {
+test('all servers agree on the home of a document, whatever the order in which they know each other', async () => {
   const servers = fc.uniqueArray(fc.string({ minLength: 1 }), { minLength: 1, maxLength: 10 })
-  fc.assert(
+  await fc.assert(
     fc.property(servers, fc.string(), (known, document) => {
       expect(homeOf(document, known.toReversed())).toBe(homeOf(document, known))
     }),
@@ -44,7 +44,7 @@ const batch = (number: number): Submission => {
 test('each batch arrives behind its predecessor, whoever fails and whatever home they choose', async () => {
   const step = fc.record({ home: fc.constantFrom(undefined, 'a', 'b'), fails: fc.boolean(), ms: fc.nat(3) })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 20 }), async (steps) => {
       /** The highest number in the database, which all servers use. */
       let stored = 0
       const store = async ({ payload: [number = 0] }: Submission): Promise<Verdict> => {

@@ -18,10 +18,10 @@ test.each([
   expect(matchesPattern(pattern, id)).toBe(expected)
 })
 
-test('agrees with a regular expression', () => {
+test('agrees with a regular expression', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', '/'), maxLength: 8 })
   const pattern = fc.string({ unit: fc.constantFrom('a', 'b', '/', '*'), maxLength: 8 })
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, text, (one, id) => {
       const expected = new RegExp(`^${one.replaceAll('*', '.*')}$`, 's').test(id)
       expect(matchesPattern(one, id)).toBe(expected)

@@ -5,9 +5,9 @@ import { Rates } from '../../src/features/quotas/rates.ts'
 
 const rate = fc.oneof(fc.integer({ min: 1, max: 1_000 }), fc.constantFrom(0.25, 0.5))
 
-test('no more than a second ahead, however requests come', () => {
+test('no more than a second ahead, however requests come', async () => {
   const requests = fc.array(fc.record({ afterMs: fc.nat(3_000), operations: fc.integer({ min: 1, max: 50 }) }))
-  fc.assert(
+  await fc.assert(
     fc.property(rate, requests, (max, all) => {
       let nowMs = 0
       const rates = new Rates(() => nowMs)
@@ -25,8 +25,8 @@ test('no more than a second ahead, however requests come', () => {
   )
 })
 
-test('whoever waits as long as told is accepted', () => {
-  fc.assert(
+test('whoever waits as long as told is accepted', async () => {
+  await fc.assert(
     fc.property(rate, fc.array(fc.integer({ min: 1, max: 20 }), { maxLength: 50 }), (max, sizes) => {
       let nowMs = 0
       const rates = new Rates(() => nowMs)

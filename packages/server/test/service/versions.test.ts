@@ -40,7 +40,7 @@ const steps = fc.array(
 
 test.each(Object.keys(values) as DocumentType[])('%s shows each version as it was', async (type) => {
   await fc.assert(
-    fc.asyncProperty(steps, async (run) => {
+    fc.property(steps, async (run) => {
       const store = memoryStore()
       const limits = { historyVersionsMin: Number.POSITIVE_INFINITY }
       let service = testService(store, limits)

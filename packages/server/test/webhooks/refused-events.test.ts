@@ -109,36 +109,40 @@ test('whatever is refused, every document arrives in order and with its last ver
   const step = fc.oneof(fc.constantFrom('a', 'b', 'c', 'd'), fc.constantFrom('pass' as const, 'restart' as const))
   const response = fc.tuple(fc.constantFrom<Delivery>(ok, ok, refusal, { ...refusal, status: 429 }), fc.nat(20))
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), fc.infiniteStream(response), async (steps, answers) => {
-      let isBack = false
-      const answer = async (): Promise<Delivery> => {
-        const {
-          value: [given, turns],
-        } = answers.next()
-        // Responses overtake each other, and new changes.
-        for (let turn = 0; turn < turns * 10; turn += 1) await Promise.resolve()
-        return isBack ? ok : given
-      }
-      const at = await startSender(answer, { refusedDocumentsMax: 2, webhookEntriesMax: 3 })
-      for (const each of steps) {
-        if (each === 'pass') at.pass(1_500)
-        else if (each === 'restart') await at.restart()
-        else await at.write(each)
-      }
-      isBack = true
-      const expected = Object.fromEntries(at.versions)
-      const later = (): Record<string, number> => {
-        at.pass(webhookLimits.redeliveryMsMax)
-        return lastOf(at.accepted)
-      }
-      await expect.poll(later, { interval: 1 }).toEqual(expected)
-      await at.sender.stop()
-      for (const id of at.versions.keys()) {
-        const versions = at.accepted.filter(({ document }) => document === id).map(({ version }) => version)
-        // After a restart, some may come again.
-        if (!steps.includes('restart')) expect(versions).toEqual([...new Set(versions)].toSorted((a, b) => a - b))
-      }
-    }),
+    fc.property(
+      fc.array(step, { maxLength: 40 }),
+      fc.iterator(response, { minLength: Number.POSITIVE_INFINITY }),
+      async (steps, answers) => {
+        let isBack = false
+        const answer = async (): Promise<Delivery> => {
+          const {
+            value: [given, turns],
+          } = answers.next()
+          // Responses overtake each other, and new changes.
+          for (let turn = 0; turn < turns * 10; turn += 1) await Promise.resolve()
+          return isBack ? ok : given
+        }
+        const at = await startSender(answer, { refusedDocumentsMax: 2, webhookEntriesMax: 3 })
+        for (const each of steps) {
+          if (each === 'pass') at.pass(1_500)
+          else if (each === 'restart') await at.restart()
+          else await at.write(each)
+        }
+        isBack = true
+        const expected = Object.fromEntries(at.versions)
+        const later = (): Record<string, number> => {
+          at.pass(webhookLimits.redeliveryMsMax)
+          return lastOf(at.accepted)
+        }
+        await expect.poll(later, { interval: 1 }).toEqual(expected)
+        await at.sender.stop()
+        for (const id of at.versions.keys()) {
+          const versions = at.accepted.filter(({ document }) => document === id).map(({ version }) => version)
+          // After a restart, some may come again.
+          if (!steps.includes('restart')) expect(versions).toEqual([...new Set(versions)].toSorted((a, b) => a - b))
+        }
+      },
+    ),
     { numRuns: process.env.JOINERY_SOAK === '1' ? 2_000 : 40 },
   )
 })

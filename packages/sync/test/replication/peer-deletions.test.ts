@@ -139,8 +139,8 @@ const tombstone = fc
   .map(encodeTombstone)
 
 describe('a tombstone', () => {
-  test('has the same tombstone whatever the order of deletions', () => {
-    fc.assert(
+  test('has the same tombstone whatever the order of deletions', async () => {
+    await fc.assert(
       fc.property(tombstone, tombstone, tombstone, (a, b, c) => {
         expect(joinTombstones(a, b)).toEqual(joinTombstones(b, a))
         expect(joinTombstones(joinTombstones(a, b), c)).toEqual(joinTombstones(a, joinTombstones(b, c)))

@@ -20,8 +20,8 @@ function told(board: AuthorBoard): AuthorName[] {
   return all
 }
 
-it('tells of every change whose it is, and nothing twice', () => {
-  fc.assert(
+it('tells of every change whose it is, and nothing twice', async () => {
+  await fc.assert(
     fc.property(histories, (changes) => {
       const board = new AuthorBoard()
       for (const change of changes) board.add(change)

@@ -78,10 +78,10 @@ describe('a packer', () => {
     expect(codeOf(() => packer().unpack(bomb, 16_000_000))).toBe('malformed')
   })
 
-  it('takes damaged bytes for what they are', () => {
+  it('takes damaged bytes for what they are', async () => {
     const packed = packer().pack(Uint8Array.from({ length: 3_000 }, (_, i) => i % 50))
     const damage = fc.array(fc.tuple(fc.nat(packed.length - 1), fc.nat(255)), { minLength: 1, maxLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(damage, fc.nat(packed.length), (places, end) => {
         const damaged = Uint8Array.from(packed.subarray(0, end))
         for (const [at, byte] of places) if (at < end) damaged[at] = byte

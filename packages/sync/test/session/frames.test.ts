@@ -231,13 +231,13 @@ describe('damaged frames', () => {
   const corpus = [...Object.values(fromClient), ...Object.values(fromServer)].map(encodeFrame)
   const runs = process.env.JOINERY_SOAK ? 100_000 : 5_000
 
-  it('are refused as malformed, or read as a frame that is written the same again', () => {
+  it('are refused as malformed, or read as a frame that is written the same again', async () => {
     const damage = fc.tuple(
       fc.constantFrom(...corpus),
       fc.array(fc.tuple(fc.nat(80), fc.nat(255)), { minLength: 1, maxLength: 4 }),
       fc.option(fc.nat(80)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([frame, edits, cut]) => {
         const damaged = frame.slice(0, cut ?? frame.length)
         for (const [at, value] of edits) if (at < damaged.length) damaged[at] = value

@@ -27,15 +27,19 @@ export function testDocument(name: string, options: TestDocumentOptions): void {
   const { runner, model, runs, report } = options
   const suite = `document ${name}`
   runner.describe(suite, () => {
-    runner.test('random histories', () => {
+    runner.test('random histories', async () => {
       const inventory = new Inventory(suite)
-      checkHistories(suite, documentScenarios(model.ops), runs, (scenario) => checkDocument(model, scenario, inventory))
+      await checkHistories(suite, documentScenarios(model.ops), runs, (scenario) =>
+        checkDocument(model, scenario, inventory),
+      )
       report?.(inventory.line())
     })
-    runner.test('random histories in which several undo', () => {
+    runner.test('random histories in which several undo', async () => {
       const inventory = new Inventory(`${suite} undo`)
       const fewer = Math.ceil((runs ?? historyRuns) / UNDO_SHARE)
-      checkHistories(suite, undoScenarios(model.ops), fewer, (scenario) => checkDocument(model, scenario, inventory))
+      await checkHistories(suite, undoScenarios(model.ops), fewer, (scenario) =>
+        checkDocument(model, scenario, inventory),
+      )
       report?.(inventory.line())
     })
   })

@@ -23,9 +23,9 @@ export function testLattice(name: string, options: TestLatticeOptions): void {
   const { runner, subject, runs, report } = options
   const suite = `lattice ${name}`
   runner.describe(suite, () => {
-    runner.test('random histories', () => {
+    runner.test('random histories', async () => {
       const inventory = new Inventory(suite)
-      checkHistories(suite, latticeScenarios(subject.model.ops), runs, (scenario) =>
+      await checkHistories(suite, latticeScenarios(subject.model.ops), runs, (scenario) =>
         checkLattice(subject, scenario, inventory),
       )
       report?.(inventory.line())

@@ -276,7 +276,7 @@ test('what is no announcement changes nothing', async () => {
   for (const each of wrong) network.say(JSON.stringify(each))
   network.say(JSON.stringify(said), { topic: 'another topic' })
   network.say(JSON.stringify(said), { from: '' })
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => void network.say(bytes)))
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => void network.say(bytes)))
   await time.pass(0)
   expect([kept.size, rung]).toEqual([0, []])
   network.say(JSON.stringify(said))

@@ -50,7 +50,7 @@ test('every form of a value is read', () => {
   expect(unpacker().push(bytes).map(plain)).toEqual(forms.map(([, value]) => value))
 })
 
-test('values arrive whole, wherever their bytes are cut', () => {
+test('values arrive whole, wherever their bytes are cut', async () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 4 },
@@ -61,18 +61,22 @@ test('values arrive whole, wherever their bytes are cut', () => {
       fc.dictionary(fc.string({ minLength: 1 }), tie('value'), { maxKeys: 4, noNullPrototype: true }),
     ),
   })) as { value: fc.Arbitrary<Packable> }
-  fc.assert(
-    fc.property(fc.array(value), fc.infiniteStream(fc.integer({ min: 1, max: 20 })), (values, cuts) => {
-      const bytes = Buffer.concat(values.map(pack))
-      const reader = unpacker()
-      const found: unknown[] = []
-      for (let at = 0; at < bytes.length;) {
-        const { value: length } = cuts.next() as { readonly value: number }
-        found.push(...reader.push(bytes.subarray(at, at + length)).map(plain))
-        at += length
-      }
-      expect(found).toEqual(values)
-    }),
+  await fc.assert(
+    fc.property(
+      fc.array(value),
+      fc.iterator(fc.integer({ min: 1, max: 20 }), { minLength: Number.POSITIVE_INFINITY }),
+      (values, cuts) => {
+        const bytes = Buffer.concat(values.map(pack))
+        const reader = unpacker()
+        const found: unknown[] = []
+        for (let at = 0; at < bytes.length;) {
+          const { value: length } = cuts.next() as { readonly value: number }
+          found.push(...reader.push(bytes.subarray(at, at + length)).map(plain))
+          at += length
+        }
+        expect(found).toEqual(values)
+      },
+    ),
   )
 })
 
@@ -87,9 +91,9 @@ test('a long answer costs no more for coming in small pieces', () => {
   expect(ms).toBeLessThan(2_000)
 })
 
-test('any bytes are values or a refusal', () => {
+test('any bytes are values or a refusal', async () => {
   const codes = new Set([undefined, 'TRANSPORT_MALFORMED', 'TRANSPORT_TOO_LARGE'])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       expect(codes).toContain(codeOf(() => unpacker({ answerValuesMax: 1_000 }).push(Buffer.from(bytes))))
     }),
