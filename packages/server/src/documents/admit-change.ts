@@ -14,6 +14,7 @@ import {
   isSnapshot,
   openSnapshot,
   readChangeRecord,
+  isReservedActor,
   replicaOf,
   specOf,
 } from '@joinery/core'
@@ -78,7 +79,8 @@ export function admit(
     }
     const isStored = header.first + header.length - 1 <= doc.known(header.actor)
     // A device may have kept another's change as unconfirmed. Refusing it would block the edits behind it.
-    const isCopy = isStored && replicaOf(header.actor) !== rules.principal.node && !isForked(doc, change)
+    const isOthers = replicaOf(header.actor) !== rules.principal.node && !isReservedActor(header.actor)
+    const isCopy = isStored && isOthers && !isForked(doc, change)
     if (!isCopy) checkAuthor(change, rules.principal, rules.arrivals)
     if (isStored) {
       checkSame(doc, change)
