@@ -1,5 +1,5 @@
 /** Runs before each test file. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect } from 'vitest'
 import { historySeed } from '../../packages/testing/src/runs.ts'
 import { registerCleanups } from './cleanup.ts'

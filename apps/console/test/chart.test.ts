@@ -1,6 +1,6 @@
 /** Axes and lines of charts, and sizes that people type. */
 import type { LoadPoint } from '@joinery/server'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { bytesIn } from '../src/server/formats.ts'
 import { troublesOf } from '../src/server/troubles.tsx'

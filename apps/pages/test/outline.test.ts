@@ -1,5 +1,5 @@
 /** The tree of pages, made of the places that each of them names. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { orderBetween } from '../src/tree/order.ts'
 import { type ListedPage, Outline, type PageNode } from '../src/tree/outline.ts'

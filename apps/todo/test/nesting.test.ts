@@ -1,7 +1,7 @@
 /** Sub-items, changed by several people at once. */
 import { Doc } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { filterItems } from '../src/model/filter.ts'
 import { addItem, checkItem, itemsOf, type ListRoot, removeItem, renameItem } from '../src/model/items.ts'

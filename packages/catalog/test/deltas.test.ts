@@ -3,7 +3,7 @@
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { generateIdentity } from '@joinery/transport/nodes'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Catalog, type Delta, type DeltaPage, kinds } from '../src/index.ts'
 import { documentOf, type Shard, shardOf } from '../src/model/shards.ts'

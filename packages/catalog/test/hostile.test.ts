@@ -1,6 +1,6 @@
 /** Malformed, foreign, edited or forged deltas change nothing and are reported. */
 import { actorId, Doc, HybridClock, lww, orMap, replicaId, text } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { deltasOf, readCatalogChange } from '../src/deltas/describe.ts'
 import type { Catalog } from '../src/index.ts'

@@ -1,6 +1,6 @@
 /** Queries: the language, and comparisons of results with an oracle that checks every entry. */
 import type { JsonValue } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { catalogLimits, type Kind, type QueryItem, type QueryRequest } from '../src/index.ts'
 import { parseQuery } from '../src/query/parse.ts'

@@ -1,7 +1,7 @@
 /** A catalog that opens stored indexes answers like one that reads its documents, whatever became of the indexes. */
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { memoryNetwork } from '../../transport/test/support/memory-network.ts'
 import { type Catalog, catalogLoaded, type EntryKey } from '../src/index.ts'

@@ -17,7 +17,7 @@ import {
   tree,
 } from '@joinery/core'
 import { testActor } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { keepFormat1 } from '../../core/test/migrations/format-1.ts'
 import { Readers } from '../src/binding/readers.ts'

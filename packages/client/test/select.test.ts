@@ -15,7 +15,7 @@ import {
   tree,
 } from '@joinery/core'
 import { testActor } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { type Readable, Reader, Readers } from '../src/binding/readers.ts'
 import { selectWith } from '../src/binding/select.ts'

@@ -4,7 +4,7 @@
 import type { Extension } from '@codemirror/state'
 import { EditorView } from '@codemirror/view'
 import { actorId, Doc, defineSchema, HybridClock, list, replicaId, struct, type Text, text } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sharedText } from '../src/index.ts'
 

@@ -1,6 +1,6 @@
 /** A map's `set` with the types that `fromJsonSchema` makes. */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Doc, type JsonValue, type OrMap } from '../src/index.ts'
 import { fromJsonSchema, type JsonSchema } from '../src/json-schema.ts'

@@ -1,7 +1,7 @@
 // Release test: many random histories.
 /** Edits that are made again on a document that lacks others. */
 import { documentTypes, testActor } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Doc, defineSchema, type JsonValue, type Patch } from '../src/index.ts'
 import { RepeatedEdits, stepsIn } from '../src/repeat.ts'

@@ -1,5 +1,5 @@
 /** A document whose log was trimmed with an earlier snapshot behaves like one that was loaded from it. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Doc, defineSchema, text, VersionVector } from '../src/index.ts'
 import { trimLog } from '../src/internal.ts'

@@ -1,5 +1,5 @@
 import { defineSchema, json, list, orMap, type RichNode, richText, text } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Schema } from 'prosemirror-model'
 import { describe, expect, test } from 'vitest'
 import { prosemirrorJSONToYXmlFragment, yXmlFragmentToProsemirrorJSON } from 'y-prosemirror'

@@ -1,5 +1,5 @@
 /** The key table: its content compared with a plain map, and its checksums. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { differencesOf, differingRanges, rowsIn } from '../src/merge/comparison.ts'
 import { KeyTable, type Known } from '../src/merge/key-table.ts'

@@ -1,6 +1,6 @@
 /** The encoding of operations, which other implementations share. */
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { natsKvLimits as limits, NatsKvError } from '../src/index.ts'
 import type { Operation } from '../src/merge/ports.ts'

@@ -1,7 +1,7 @@
 /** Whatever other programs write in the parts of a rich text, it can be read, shown and edited. */
 import { type JsonValue, type OrMap, orMap, struct, text } from '@joinery/core'
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Editor, makeDoc, setContent } from './editor.ts'
 

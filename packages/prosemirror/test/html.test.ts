@@ -1,7 +1,7 @@
 // Integration test: many random inputs.
 import { CoreError, type RichDocument, type RichMark, type RichNode } from '@joinery/core'
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fromHtml } from '../src/html.ts'
 import { fromMarkdown, toHtml, toMarkdown } from '../src/markdown.ts'

@@ -1,7 +1,7 @@
 /** Random rich text of everything that Markdown can say comes back from Markdown as it was. */
 import type { RichMark, RichNode } from '@joinery/core'
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fromMarkdown, toMarkdown } from '../src/markdown.ts'
 

@@ -1,5 +1,5 @@
 /** Random edits with the commands of real editor packages. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { joinBackward, joinForward, lift, setBlockType, splitBlock, toggleMark, wrapIn } from 'prosemirror-commands'
 import type { Node, NodeType } from 'prosemirror-model'
 import { liftListItem, sinkListItem, splitListItem, wrapInList } from 'prosemirror-schema-list'

@@ -4,7 +4,7 @@
  * holds.
  */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Editor, makeDoc, meet } from './editor.ts'
 import { expectSame, step, take } from './random-edits.ts'

@@ -3,7 +3,7 @@
  * Pastes and replacements of the whole content, among many equal and empty blocks, which are the hardest to tell apart.
  */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Fragment, type Node, Slice } from 'prosemirror-model'
 import { expect, test } from 'vitest'
 import { Editor, makeDoc, nodes } from './editor.ts'

@@ -2,7 +2,7 @@
 /** Random commands on editors of which some suggest: that changes no text, and all show the same. */
 import { suggestions } from '@joinery/core/suggestions'
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { suggestionsPlugin } from '../src/suggestions.ts'
 import { Editor, makeDoc, meet, nodes } from './editor.ts'

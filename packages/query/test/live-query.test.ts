@@ -1,5 +1,5 @@
 /** A live query has at all times what the table finds. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createTable, LiveQuery, type LiveQueryOptions, type TableQuery } from '../src/index.ts'
 

@@ -1,7 +1,7 @@
 // Integration test: many random inputs.
 /** A packed table answers like one in memory, whatever happened before and after it was packed. */
 import type { JsonValue } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   combineSections,

@@ -1,6 +1,6 @@
 /** The replacements for Node's modules give the same results, some of which are stored. */
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { percentDecoded } from '../src/percent-decoded.ts'
 

@@ -1,5 +1,5 @@
 // Integration test: many random inputs.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { KeyValues } from '../src/key-value/journal.ts'
 import { keyValueStore } from '../src/key-value.ts'

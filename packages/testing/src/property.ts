@@ -1,5 +1,5 @@
 /** Runs a property test with a fixed seed. A failure prints a replay command and a regression case to save. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { historyPath, historyRuns, historySeed } from './runs.ts'
 
 /** The part of a test framework that the suites call. */

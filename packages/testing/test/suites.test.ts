@@ -1,6 +1,6 @@
 /** The suites themselves: that they fail when they should, and say how to look at it again. */
 import type { Patch } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { SequenceOp, Tagged, TestRunner } from '../src/index.ts'
 import {

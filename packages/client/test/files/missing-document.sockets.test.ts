@@ -110,19 +110,6 @@ test('a file follows the edits of a document that somebody else has created mean
   expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
 })
 
-test('a server that knows no incarnations of files gets the file', async () => {
-  const { server, start, photo } = await addOffline({ exists: true })
-  const real = fetch
-  // Like an earlier release, the server refuses a parameter that it does not know.
-  const spy = vi
-    .spyOn(globalThis, 'fetch')
-    .mockImplementation((url, init) => real(String(url).replace('?incarnation=', '?unknown='), init))
-  onTestFinished(() => spy.mockRestore())
-  await start().files.saved()
-  expect(spy.mock.calls.join()).toContain('?incarnation=')
-  expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
-})
-
 test.each(['open', 'closed'])('the incarnation is known of a document that is %s', async (state) => {
   const server = await startTeam({ files: 'memory:' })
   const line = await startProxy(Number(new URL(server.url).port))

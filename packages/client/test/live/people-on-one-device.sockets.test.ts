@@ -203,13 +203,11 @@ test.each(['start', 'status', 'reset'])('presence that is set for the next perso
   if (when === 'start') {
     await client.close()
     session.who = 'ben'
-    let answer = (_: string): void => {}
-    const key = new Promise<string>((resolve) => {
-      answer = resolve
-    })
-    const next = await visit({ auth: () => key })
+    let auth = (): Promise<string> => Promise.reject(new Error('offline'))
+    const next = await visit({ auth: () => auth() })
     next.doc.presence.set('Ben')
-    answer('cookie')
+    auth = async () => 'cookie'
+    next.client.connectNow()
   } else {
     if (when === 'reset') doc.subscribe(({ origin }) => origin === 'reset' && doc.presence.set('Ben'))
     else client.onStatus(() => client.status.online && session.who === 'ben' && doc.presence.set('Ben'))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { CausalContext, subtractRuns } from '../../src/causality/causal-context.ts'
 import { dotActor, dotCounter, packDot } from '../../src/causality/dot.ts'

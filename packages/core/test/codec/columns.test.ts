@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readTexts, writeTexts } from '../../src/codec/texts.ts'
 import { readValues, writeValues } from '../../src/codec/values.ts'

@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type JsonValue, normalizeAll, normalizeJson, readJson, writeJson } from '../../src/codec/json.ts'
 import { Reader } from '../../src/codec/reader.ts'

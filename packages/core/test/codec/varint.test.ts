@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readFloat64, readSigned, readUint32, writeFloat64, writeSigned, writeUint32 } from '../../src/codec/numbers.ts'
 import { Reader } from '../../src/codec/reader.ts'

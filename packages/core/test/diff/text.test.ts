@@ -1,5 +1,5 @@
 import { historyRuns } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { schema } from '../format-2/board.ts'
 import { team } from '../format-2/users.ts'

@@ -1,5 +1,5 @@
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { wordChanges } from '../../src/diff/words.ts'
 import { Doc, defineSchema, richText } from '../../src/index.ts'

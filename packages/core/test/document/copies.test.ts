@@ -1,5 +1,5 @@
 // Integration test: many random inputs.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Copies } from '../../src/kernel/copies.ts'
 

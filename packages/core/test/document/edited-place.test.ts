@@ -1,6 +1,6 @@
 /** Whether changes edit one place is told by their bytes, as by what subscribers get. */
 import { testActor } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { defineSchema, editedPlace, list, lww, openChange, orSet, SchemaDoc, struct, text } from '../../src/index.ts'
 

@@ -1,6 +1,6 @@
 /** Graphs: what two people end with who change one at the same time, and random histories against a naive model. */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, defineSeed, type GraphOptions, graph, lww, struct } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'

@@ -1,5 +1,5 @@
 /** The past of a document, and undo. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checksum32 } from '../../src/codec/checksum.ts'
 import {

@@ -3,7 +3,7 @@
  * Documents without a schema: what was set is there, only differences are written, and what several people write
  * merges.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, type JsonValue, json, list, lww, struct } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'

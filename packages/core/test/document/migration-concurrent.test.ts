@@ -1,5 +1,5 @@
 // Integration test: many random inputs.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   allTypes,

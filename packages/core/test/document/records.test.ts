@@ -1,5 +1,5 @@
 /** Records in lists: found, moved and created by their ids. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   Doc,

@@ -1,5 +1,5 @@
 /** Steps of undo that outlive the process: kept as JSON, and handed to the document when it is loaded again. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   Doc,

@@ -1,6 +1,6 @@
 /** Skipping the plain values of a map ends where reading them does, whatever they are. */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import * as JsonKind from '../../src/codec/json-kinds.ts'
 import { Reader } from '../../src/codec/reader.ts'

@@ -1,6 +1,6 @@
 /** An edit that a purge has not seen is kept by its author's device, which has no undo manager here. */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Schema } from '../../src/index.ts'
 import {

@@ -1,5 +1,5 @@
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, lww, orMap, purge, purgeExpired, struct } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'

@@ -1,5 +1,5 @@
 /** The order and nesting of a file come back, and its next version finds its nodes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { defineSeed } from '../../src/index.ts'
 import { type LinkedData, parseJsonLd, toJsonLd } from '../../src/json-ld.ts'

@@ -1,6 +1,6 @@
 // Release test: many random histories.
 /** Random edits, merges and malformed data. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Parser } from 'n3'
 import { expect, test } from 'vitest'
 import { type JsonValue, list, type OrMap, orMap } from '../../src/index.ts'

@@ -1,5 +1,5 @@
 /** Concurrent replacements of a word in a linked text. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { defineMigration, defineSchema, defineSeed, type Fields, openChange } from '../../src/index.ts'
 import { team } from '../format-2/users.ts'

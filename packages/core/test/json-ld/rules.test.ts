@@ -1,7 +1,7 @@
 /** One value per language, and hosts that follow the rules of the application. */
 import { QueryEngine } from '@comunica/query-sparql-rdfjs-lite'
 import type { Store } from '@rdfjs/types'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { reviewImport } from '../../src/formats/json-ld/hosts.ts'
 import { hostedLinkedData } from '../../src/formats/json-ld/linked-data.ts'

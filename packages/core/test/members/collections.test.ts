@@ -1,6 +1,6 @@
 /** The methods that types share with arrays, maps and sets, compared with the originals. */
 import { Mirror } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as core from '../../src/index.ts'
 import { refusal } from '../fuzz/harness.ts'

@@ -4,7 +4,7 @@
  */
 
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Doc, defineSchema, type RichNode, type RichText, richText } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'

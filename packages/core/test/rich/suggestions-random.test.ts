@@ -5,7 +5,7 @@
  */
 
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Doc, defineSchema, type RichText, richText } from '../../src/index.ts'
 import { type Suggesting, type Suggestion, suggest, suggestions } from '../../src/suggestions.ts'

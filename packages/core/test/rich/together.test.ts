@@ -1,7 +1,7 @@
 // Integration test: many random inputs.
 /** Lists and tables stay whole when several people add to them, or beside them, at the same time. */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Doc, defineSchema, type RichNode, richText } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'

@@ -1,6 +1,6 @@
 // Integration test: many random inputs.
 /** Random histories of several replicas, compared with the oracle after every step. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { checkSequence } from './check.ts'
 import { type Message, Replica } from './replica.ts'

@@ -2,7 +2,7 @@
  * What Fugue is for: what one replica writes at a place, forwards or backwards, is not mixed with what others write
  * there at the same time.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Sequence } from '../../src/sequence/sequence.ts'
 import { checkSequence } from './check.ts'

@@ -1,5 +1,5 @@
 /** No node disappears from both a tree and its list of deleted nodes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { defineSchema, lww, struct, tree } from '../../src/index.ts'
 import { type Person, pair, sync } from '../undo/people.ts'

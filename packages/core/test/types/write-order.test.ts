@@ -1,6 +1,6 @@
 /** The order of writes in snapshots, compared with a plain sort. */
 import { historyRuns } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { dotActor, dotCounter, packDot } from '../../src/causality/dot.ts'
 import { ContainerSite } from '../../src/kernel/container.ts'

@@ -1,7 +1,7 @@
 // Release test: its random histories are slow.
 /** Marks inherit attributes from older ones, which must never change what their author sees. */
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { makeDoc, meet } from '../editor.ts'
 

@@ -3,7 +3,7 @@
 import { suggestions } from '@joinery/core/suggestions'
 import { historyRuns, historySeed } from '@joinery/testing'
 import * as tables from '@tiptap/pm/tables'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { splitBlock } from 'prosemirror-commands'
 import type { Node } from 'prosemirror-model'
 import { type Command, EditorState } from 'prosemirror-state'

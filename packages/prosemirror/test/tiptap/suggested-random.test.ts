@@ -4,7 +4,7 @@
 /** Random sequences of suggestions by one person. `suggestAndAccept` checks that they leave the text as it is. */
 import { historyRuns, historySeed } from '@joinery/testing'
 import type { Editor } from '@tiptap/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { behind, node, p, table } from './editors.ts'
 import { type EditName, editDirectly, edits, type Sequence, suggestAndAccept } from './suggesting.ts'

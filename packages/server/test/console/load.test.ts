@@ -1,5 +1,5 @@
 /** What the server remembers of its load. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Histogram } from '../../src/console/histogram.ts'
 import { joinedLoad } from '../../src/console/joined-load.ts'

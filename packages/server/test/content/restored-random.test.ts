@@ -3,7 +3,7 @@ import { list, lww, orMap, orSet, pnCounter, richText, struct, text } from '@joi
 import { fromMarkdown } from '@joinery/prosemirror/markdown'
 import type { Operation } from '@joinery/sync'
 import { historyRuns, historySeed } from '@joinery/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { note, op, Requests, set } from './requests.ts'
 

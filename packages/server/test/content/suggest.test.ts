@@ -2,7 +2,7 @@
 import { richText } from '@joinery/core'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { note, op, Requests } from './requests.ts'
 

@@ -5,7 +5,7 @@
 import { defineSchema, gSet } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Commit, Store } from '@joinery/sync'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
 import type { DocumentService } from '../../src/document-service.ts'

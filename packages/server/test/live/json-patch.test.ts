@@ -1,5 +1,5 @@
 import type { JsonValue } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { diffJson, type JsonPatchOperation } from '../../src/documents/json-patch.ts'
 

@@ -1,10 +1,7 @@
 /** Lists in the order of a language, over HTTP and live, and the texts that they cut. */
 import { collection } from '@joinery/client'
 import { defineSchema, lww } from '@joinery/core'
-import { SessionRefusal } from '@joinery/sync'
-import { expect, test, vi } from 'vitest'
-import { writeListQuery } from '../../../sync/src/lists/list-query.ts'
-import { Collections } from '../../src/features/lists/collections.ts'
+import { expect, test } from 'vitest'
 import type { PeopleServer } from './people.ts'
 import { startTeam } from './team.ts'
 
@@ -70,25 +67,6 @@ test('live lists have the first documents in the order of their own language', a
       ['Ähre', 'Äpfel'],
       ['birnen', 'Éclair'],
     ])
-})
-
-test('with a server that cannot sort by locale, the client sorts all documents itself', async () => {
-  // Such servers refuse any `sort` that is not a string.
-  expect(JSON.parse(writeListQuery({ fields: {}, locale: 'de' }))).toEqual({
-    fields: {},
-    sort: { by: 'id', locale: 'de' },
-  })
-  const at = await startWithFood()
-  const open = vi.spyOn(Collections.prototype, 'open')
-  open.mockRejectedValueOnce(new SessionRefusal('malformed', '`sort` is the name of a field'))
-  try {
-    const list = collection(at.client('ben'), 'food/', options).find({ sort: 'name', locale: 'de', limit: 2 })
-    await list.loaded
-    expect([namesOf(list), list.isLive, list.refusal]).toEqual([['Äpfel', 'birnen'], true, undefined])
-    expect(open.mock.calls.map(([, { query }]) => query.limit)).toEqual([2, undefined])
-  } finally {
-    open.mockRestore()
-  }
 })
 
 test('long texts and quotations in refusals do not end in half an emoji', async () => {

@@ -2,7 +2,7 @@
 import { type Client, collection, type DocumentList } from '@joinery/client'
 import { allTypes, defineSchema, lww } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { type CuttableLine, startProxy } from '../../../client/test/support/proxy.ts'
 import { systemHost } from '../../../http-client/src/common.ts'

@@ -1,6 +1,6 @@
 /** Which server is the home of a document, and the way of changes there. */
 import type { Submission, Verdict } from '@joinery/sync'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { EditRoute } from '../../src/peers/edit-route.ts'
 import { homeOf } from '../../src/peers/home.ts'

@@ -1,5 +1,5 @@
 /** Patterns of documents: `*` is any text. Held against a regular expression, and quick for every pattern. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { matchesPattern } from '../../src/permissions/document-pattern.ts'
 

@@ -1,5 +1,5 @@
 /** The rate of a tenant holds over any time, and nobody who keeps to it is refused. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Rates } from '../../src/features/quotas/rates.ts'
 

@@ -2,7 +2,7 @@
 /** A document can be read as it was at every version that the server keeps. */
 import type { JsonValue } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { DocumentType } from '../../src/types.ts'
 import { testService } from '../http/harness.ts'

@@ -2,7 +2,7 @@
  * What becomes of events that a receiver refuses: a sender with a receiver that does as it likes, without connections.
  */
 import { memoryStore } from '@joinery/storage/memory'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Delivery } from '../../src/features/webhooks/courier.ts'
 import { webhookLimits } from '../../src/features/webhooks/limits.ts'

@@ -4,7 +4,7 @@
  */
 import type { ActorId } from '@joinery/core'
 import type { IncarnationKey, NodeOptions } from '@joinery/sync/replication'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { encodeTombstone, joinTombstones, readTombstone } from '../../src/replication/documents/tombstone.ts'
 import { seenActorsMax } from '../../src/replication/limits.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { AuthorBoard } from '../../src/index.ts'
 import type { AuthorName } from '../../src/session/wire/frames.ts'

@@ -1,6 +1,6 @@
 /** Frames: every kind as a golden vector, decode after encode, and bytes that were damaged. */
 import { readFileSync, writeFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   decodeClientFrame,

@@ -1,5 +1,5 @@
 /** A random history of documents, as plain JSON: it can be shrunk, printed, kept and replayed. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { clockSteps, replicaNumbers } from '../lattice/scenario.ts'
 
 export type DocumentStep<Op> =

@@ -1,5 +1,5 @@
 /** A random history of stand-alone replicas, as plain JSON: it can be shrunk, printed, kept and replayed. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export type LatticeStep<Op> =
   | { readonly type: 'mutate'; readonly replica: number; readonly op: Op }

@@ -1,6 +1,6 @@
 /** Reference models for counters. Removing an enclosing key cancels the increments that the removal has seen. */
 import { type BoundedCounter, boundedCounter, type GCounter, gCounter, type PnCounter, pnCounter } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
 import type { Stamped, Tagged, View } from '../oracle/tagged.ts'
 import { type Model, same } from './model.ts'

@@ -1,7 +1,7 @@
 /** Reference models for structs and maps. */
 import { type FieldSpecs, type Fields, type JsonValue, type OrMap, orMap, struct, tags } from '@joinery/core'
 import { type JsonObject, keepsRemoved } from '@joinery/core/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   compareExistence,
   narrow,

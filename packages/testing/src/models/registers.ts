@@ -10,7 +10,7 @@ import {
   type MvRegister,
   mvRegister,
 } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compareTimed, type Stamped, seenByAny, type Tagged, type Timed, type View } from '../oracle/tagged.ts'
 import { type Model, same } from './model.ts'
 

@@ -1,6 +1,6 @@
 /** Reference models for lists and texts: the visible elements of the Fugue tree of all insertions. */
 import { type JsonValue, list, type Rga, type Text, text } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
 import { type Element, FugueOracle, nameOf, type SequenceOp } from '../oracle/fugue.ts'
 import { narrow, type Tagged, type View } from '../oracle/tagged.ts'

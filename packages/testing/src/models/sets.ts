@@ -1,7 +1,7 @@
 /** Reference models for sets. */
 import { type GSet, gSet, type JsonValue, type OrSet, orSet, type TwoPhaseSet, twoPhaseSet } from '@joinery/core'
 import { canonicalJson } from '@joinery/core/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
 import { seenByAny } from '../oracle/tagged.ts'
 import { type Model, sortedSet } from './model.ts'

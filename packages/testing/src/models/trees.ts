@@ -1,6 +1,6 @@
 /** Reference model for trees: which nodes exist, and their parents. The list model covers the order of siblings. */
 import { type JsonValue, type StructSpec, type Tree, tree } from '@joinery/core'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compareTimed, narrow, seenByAny, type Tagged, type Timed, type View } from '../oracle/tagged.ts'
 import type { AnyModel, Model } from './model.ts'
 

@@ -4,7 +4,7 @@
  */
 import type { Scheduler } from '@joinery/sync'
 import { freePorts } from '@joinery/test-servers'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
 import { decodeAnnouncement, encodeAnnouncement } from '../../src/libp2p/announcement.ts'
 import {

@@ -1,5 +1,5 @@
 /** What agents of Serf send, cut anywhere, and what nobody should send. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cpuMs } from '../../../core/test/fuzz/harness.ts'
 import { serfLimits } from '../../src/serf/limits.ts'
