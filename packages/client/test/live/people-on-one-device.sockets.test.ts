@@ -26,12 +26,15 @@ async function start() {
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   const medium = memoryMedium()
-  const visit = async (options: Partial<ClientOptions> = {}, wrap = (store: Store) => store) => {
+  const open = (options: Partial<ClientOptions> = {}, wrap = (store: Store) => store) => {
     const storage = wrap(memoryStore({ medium }))
     const client = at.client('cookie', { url: line.url, nodeId: 'laptop', auth: () => 'cookie', storage, ...options })
-    const doc = client.open('plan', schema)
-    await doc.ready
-    return { client, doc }
+    return { client, doc: client.open('plan', schema) }
+  }
+  const visit = async (...given: Parameters<typeof open>) => {
+    const device = open(...given)
+    await device.doc.ready
+    return device
   }
   const switchTo = async (who: string, { client }: Awaited<ReturnType<typeof visit>>) => {
     line.cut()
@@ -41,7 +44,7 @@ async function start() {
     client.connectNow()
   }
   const stored = async (id = 'plan') => (await at.call('backend', 'GET', `docs/${id}`)).json.value?.tags
-  return { at, session, line, visit, switchTo, stored }
+  return { at, session, line, open, visit, switchTo, stored }
 }
 
 test('a client for one person waits while another is signed in', async () => {
@@ -194,7 +197,7 @@ test.each(['sent', 'unsent'])("%s presence of one person is not sent in the next
 })
 
 test.each(['start', 'status', 'reset'])('presence that is set for the next person is sent (%s)', async (when) => {
-  const { at, session, visit, switchTo } = await start()
+  const { at, session, open, visit, switchTo } = await start()
   const watcher = at.client('cy').open('plan', schema)
   const device = await visit()
   const { client, doc } = device
@@ -203,11 +206,9 @@ test.each(['start', 'status', 'reset'])('presence that is set for the next perso
   if (when === 'start') {
     await client.close()
     session.who = 'ben'
-    let auth = (): Promise<string> => Promise.reject(new Error('offline'))
-    const next = await visit({ auth: () => auth() })
-    next.doc.presence.set('Ben')
-    auth = async () => 'cookie'
-    next.client.connectNow()
+    const { promise: key, resolve: answer } = Promise.withResolvers<string>()
+    open({ auth: () => key }).doc.presence.set('Ben')
+    answer('cookie')
   } else {
     if (when === 'reset') doc.subscribe(({ origin }) => origin === 'reset' && doc.presence.set('Ben'))
     else client.onStatus(() => client.status.online && session.who === 'ben' && doc.presence.set('Ben'))

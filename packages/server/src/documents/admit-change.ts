@@ -11,10 +11,10 @@ import {
   changedFields,
   type Doc,
   isMigration,
+  isReservedActor,
   isSnapshot,
   openSnapshot,
   readChangeRecord,
-  isReservedActor,
   replicaOf,
   specOf,
 } from '@joinery/core'

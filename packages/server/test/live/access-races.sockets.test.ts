@@ -8,6 +8,7 @@ import type { Commit, Store } from '@joinery/sync'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
+import { discard } from '../../../client/test/support/discard.ts'
 import type { DocumentService } from '../../src/document-service.ts'
 import type { Caller } from '../../src/types.ts'
 import { type PeopleServer, startPeople } from './people.ts'
@@ -97,7 +98,7 @@ async function race(at: PeopleServer, id: string, { way, afterMs, pauseMs }: Rac
   for (const item of live) expect(stored.has(item) || refused.includes(`"${item}"`), `${item} is lost`).toBe(true)
   for (const [item, status] of overHttp)
     expect([status, stored.has(item)]).toEqual(status === 200 ? [200, true] : [403, false])
-  await client.close()
+  await discard(client)
 }
 
 test(
