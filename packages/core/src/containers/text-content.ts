@@ -60,6 +60,7 @@ export abstract class TextContent extends Revocable<string> {
     return this.#observer
   }
 
+  /** @internal */
   set observer(observer: TextObserver | undefined) {
     this.#observer = observer
   }

@@ -89,6 +89,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this.#observer
   }
 
+  /** @internal */
   set observer(observer: KeyObserver | undefined) {
     this.#observer = observer
   }
