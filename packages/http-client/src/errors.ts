@@ -67,11 +67,6 @@ export class ClientError extends Error {
     this.code = code
     this.problem = options.problem
   }
-
-  /** A one-sentence suggestion for resolving the error. */
-  get advice(): string {
-    return this.problem?.advice ?? clientErrorTable()[this.code]
-  }
 }
 
 /** Returns the advice for every error code. */

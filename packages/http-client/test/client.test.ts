@@ -249,7 +249,7 @@ describe('refusals', () => {
     await expect(client.get('s')).rejects.toMatchObject({ code: 'CLIENT_REFUSED', problem: { code: 'NOT_FOUND' } })
     await (await client.pushOps('s', 'orset', [add('milk')])).saved()
     server.next.push(problem(410, 'GONE'))
-    await expect(client.get('s')).rejects.toMatchObject({ advice: 'do' })
+    await expect(client.get('s')).rejects.toMatchObject({ problem: { advice: 'do' } })
     expect(client.view('s')).toBeUndefined()
   })
 
