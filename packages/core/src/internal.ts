@@ -21,6 +21,7 @@ export {
   partsAt,
   readableSnapshot,
   resumeDoc,
+  showsOnlySeed,
   wholeParts,
 } from './document/bare-doc.ts'
 export { isChange } from './document/change.ts'
@@ -33,7 +34,7 @@ export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/
 export { replaceMember, withTextWriter } from './document/json/write.ts'
 export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
 export { hasMigration, incarnationSuffix } from './document/migration-marks.ts'
-export { planOf } from './document/migration-plan.ts'
+export { type MigrationFailure, type MigrationPlan, type MigrationRun, planOf } from './document/migration-plan.ts'
 export { containerSpec } from './document/registry.ts'
 export { deferRepairs, hasUnknownTypes, lateWritesIn, needsRepair, repair } from './document/repair.ts'
 export { reseederOf } from './document/reseeder.ts'

@@ -1,5 +1,6 @@
 /** What one feature adds to one document handle. Its functions are called without `this`. */
 import type { FieldSpecs, Path, RootFields } from '@joinery/core'
+import type { MigrationRun } from '@joinery/core/internal'
 import type { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { ReplicaOptions } from './context.ts'
@@ -32,13 +33,4 @@ export interface HandlePart extends Partial<Pick<Events, 'onPeers' | 'onEvent'>>
   close?(): Promise<void> | void
 }
 
-export interface MigrationStatus {
-  /** Whether the document still needs a migration. */
-  readonly isBehind: boolean
-  /** Whether `loaded` must wait while the client is online. */
-  readonly isWaiting: boolean
-  /** The error with which `loaded` rejects. */
-  readonly error?: ClientError | undefined
-  /** An error despite which the document is usable. */
-  failure?: ClientError | undefined
-}
+export type MigrationStatus = Omit<MigrationRun<ClientError>, 'touch' | 'close'>

@@ -1,11 +1,13 @@
 /** Builds a replica's state from the stored document, its own unwritten edits, and those that closed pages left. */
+
 import { type ActorId, type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
+import { showsOnlySeed } from '@joinery/core/internal'
 import { carry, updatesSince } from '../local/carry.ts'
 import type { LoadedReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
 import type { StashedEdit } from '../local/records.ts'
-import { baseOf, type ReplicaState, showsOnlySeed } from '../local/replica-state.ts'
+import { baseOf, type ReplicaState } from '../local/replica-state.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { describeEdits } from '../refusals/describe-edits.ts'
 import { earliestBaseOf } from '../refusals/earliest-base.ts'

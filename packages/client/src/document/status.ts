@@ -1,8 +1,9 @@
 /** Derives `doc.status` from the document's active replica. */
+
 import type { FieldSpecs } from '@joinery/core'
+import { showsOnlySeed } from '@joinery/core/internal'
 import { type ClientError, quotaError } from '@joinery/http-client/common'
 import { refusedError } from '../common/refused-error.ts'
-import { showsOnlySeed } from '../local/replica-state.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
 import type { MigrationStatus } from './handle-part.ts'
 import type { DocStatus } from './types.ts'

@@ -12,7 +12,7 @@ import {
   type Seed,
   type TypeTable,
 } from '@joinery/core'
-import { BareDoc, hasUnknownTypes, needsRepair, resumeDoc } from '@joinery/core/internal'
+import { BareDoc, hasUnknownTypes, needsRepair, resumeDoc, showsOnlySeed } from '@joinery/core/internal'
 import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
@@ -25,7 +25,7 @@ import { mayWrite } from './may-write.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import type { DocFacts, StashedEdit } from './records.ts'
 import { makeRepair } from './repairs.ts'
-import { baseSnapshotOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
+import { baseSnapshotOf, type RebuiltState, type ReplicaState } from './replica-state.ts'
 import type { Timing } from './retry.ts'
 import { SaveWaiters } from './save-waiters.ts'
 import type { WriteAhead } from './storage-provider.ts'

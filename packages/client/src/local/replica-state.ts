@@ -1,7 +1,7 @@
 /** A document's local content, actor and pending changes. Discarding edits, for example, replaces all of it. */
 
-import { type Actor, type ActorId, CoreError, type FieldSpecs, isSeedActor, VersionVector } from '@joinery/core'
-import { BareDoc, docAt, wholeParts } from '@joinery/core/internal'
+import { type Actor, type ActorId, CoreError, type FieldSpecs, VersionVector } from '@joinery/core'
+import { BareDoc, docAt, showsOnlySeed, wholeParts } from '@joinery/core/internal'
 import type { Position, SessionRefusal } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import type { LocalChange } from './pending-changes.ts'
@@ -34,12 +34,6 @@ export interface RebuiltState<S extends FieldSpecs> {
   readonly position: Position | undefined
   /** Edits from the current state that the replacement moves to the `refused` list. */
   readonly stashed?: readonly StashedEdit[]
-}
-
-/** Returns whether a document is empty or contains only a seed. */
-export function showsOnlySeed(doc: Pick<BareDoc, 'version'>): boolean {
-  for (const [actor] of doc.version().entries()) if (!isSeedActor(actor)) return false
-  return true
 }
 
 export type Contents<S extends FieldSpecs> = Pick<ReplicaState<S>, 'doc' | 'pending'>

@@ -1,16 +1,28 @@
-/** The migrations of an open document. */
+/** The migrations of an open document. The code that runs them comes with `defineMigration`. */
 
-import type { FieldSpecs, Migration, TypeTable } from '@joinery/core'
-import { planOf } from '@joinery/core/internal'
-import { refuse } from '@joinery/http-client/common'
+import type { Migration, TypeTable } from '@joinery/core'
+import { type MigrationFailure, type MigrationPlan, type MigrationRun, planOf } from '@joinery/core/internal'
+import { ClientError, refuse } from '@joinery/http-client/common'
 import { migrateDocument } from '@joinery/http-client/document-requests'
 import type { ClientFeature } from '../client/parts.ts'
 import { contentCipherOf } from '../document/context.ts'
+import { mayWrite } from '../local/may-write.ts'
+import { connectWaitMs } from '../local/retry.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
-import { Migrator } from './migrator.ts'
 
 /** Maximum migration suffixes in an incarnation id. All but the last are kept only for older releases. */
 const SUFFIXES_MAX = 6
+
+/** By the code of the server's problem, or else by that of the error. */
+const FAILURES: Readonly<Record<string, MigrationFailure>> = {
+  CLIENT_ARGUMENT: 'invalid',
+  CLIENT_CLOSED: 'closed',
+  PERMISSION_DENIED: 'denied',
+  CLIENT_OFFLINE: 'later',
+  // The server may not have stored every change that the migration was computed from.
+  PRECONDITION_FAILED: 'later',
+  CLIENT_BAD_ANSWER: 'unreadable',
+}
 
 export const migrations: ClientFeature = {
   migrating(migrations, schema) {
@@ -20,7 +32,7 @@ export const migrations: ClientFeature = {
   handle(document) {
     const { id, context } = document
     let migrations: readonly Migration[] | undefined
-    let state: Migrator<FieldSpecs> | undefined
+    let state: MigrationRun<ClientError> | undefined
     const submit = async (change: Uint8Array): Promise<void> => {
       const stored = (await contentCipherOf(context, id)?.migration(change)) ?? change
       await withCredentials(context, (options) => migrateDocument(id, stored, options))
@@ -29,12 +41,22 @@ export const migrations: ClientFeature = {
       if (!migrations) return
       state?.close()
       const { replica } = document
-      const types = document.options.types ?? typesOfMigrations(migrations)
-      const options = { id, context, types, migrations, replica, submit, onStatus: () => document.touch() }
-      state = new Migrator(options)
+      const plans = plansOf(migrations)
+      const onStatus = (): void => document.touch()
+      state = plans[0]?.start(plans, {
+        replica,
+        types: document.options.types ?? typesOfMigrations(migrations),
+        mayWrite: () => !replica.access || mayWrite(replica.access),
+        submit,
+        invalid: (message, cause) => new ClientError('CLIENT_ARGUMENT', message, { cause }),
+        failureOf,
+        warn: (problem, cause) => console.warn(`Joinery: in document "${id}", ${problem}:`, cause),
+        retryLater: (failures, run) => context.host.setTimer(connectWaitMs(context, failures), run),
+        onStatus,
+      })
       // Deferred, because the caller may be rendering.
-      void Promise.resolve().then(options.onStatus)
-      if (replica.isReady && state.isBehind) document.loading.reopen()
+      void Promise.resolve().then(onStatus)
+      if (replica.isReady && state?.isBehind) document.loading.reopen()
     }
     return {
       get migration() {
@@ -51,11 +73,22 @@ export const migrations: ClientFeature = {
   },
 }
 
+function failureOf(error: unknown): MigrationFailure | undefined {
+  if (!(error instanceof ClientError)) return undefined
+  return FAILURES[error.problem?.code ?? ''] ?? FAILURES[error.code] ?? 'refused'
+}
+
+function plansOf(migrations: readonly Migration[]): MigrationPlan[] {
+  return migrations.map(
+    (each) => planOf(each) ?? refuse('CLIENT_ARGUMENT', 'expected a migration from defineMigration()'),
+  )
+}
+
 /** Returns the incarnation suffix that marks a new document as not needing these migrations. */
 export function incarnationSuffixOf(migrations: readonly Migration[] = []): string {
-  return migrations
+  return plansOf(migrations)
     .slice(-SUFFIXES_MAX)
-    .map((migration) => planOf(migration)?.suffix)
+    .map(({ suffix }) => suffix)
     .join('')
 }
 

@@ -1,5 +1,6 @@
 /** Documents that are created by a release with migrations, which must never run in them. */
 import { defineMigration, defineSchema, defineSeed, lww, type Migration } from '@joinery/core'
+import { type MigrationPlan, planOf } from '@joinery/core/internal'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
@@ -117,13 +118,22 @@ it('`loaded` waits for the migrations of a later call', async () => {
   expect(doc.root.price.value).toBe(500)
 })
 
-it('the server does not let a client of an earlier release migrate it', async () => {
+it('the server does not let a client migrate it that ignores its incarnation', async () => {
   await setPrice(await load('a'), 500)
-  const [{ name, to, types, change }] = migrations as [Migration]
+  const unaware = times(100)
+  const plan = planOf(unaware) as MigrationPlan
   // Such a client looks only for the author of the migration.
-  const isDone: Migration['isDone'] = (doc) => times(100).isDone({ version: () => doc.version() })
+  const isDone: Migration['isDone'] = (doc) => unaware.isDone({ version: () => doc.version() })
+  Object.assign(plan, { suffix: '.other', step: { ...plan.step, isDone } })
   for (const node of ['b', 'c']) {
-    const doc = await load(node, { migrations: [{ name, to, types, change, isDone }] })
+    const doc = await load(node, { migrations: [unaware] })
     expect([doc.root.price.value, doc.status.lastError]).toEqual([500, undefined])
   }
+})
+
+it('refuses a migration that is not from defineMigration', async () => {
+  const { name, to, types, change, isDone } = times(100)
+  await expect(load('a', { migrations: [{ name, to, types, change, isDone }] })).rejects.toMatchObject({
+    code: 'CLIENT_ARGUMENT',
+  })
 })

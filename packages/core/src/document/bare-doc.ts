@@ -10,7 +10,7 @@
 import { withBudget } from '../budget.ts'
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
-import { isReservedActor } from '../causality/reserved-actors.ts'
+import { isReservedActor, isSeedActor } from '../causality/reserved-actors.ts'
 import { includes, type VersionVector } from '../causality/version-vector.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { plainBytes } from '../codec/reader.ts'
@@ -301,4 +301,10 @@ export function diffOf<S extends FieldSpecs>(
   if (!includes(to, from)) refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
   const changes = doc[$.replica].history.changesUpTo(to)
   return patchesOf(docAt(doc, from, BareDoc<S>), changes)
+}
+
+/** Returns whether a document is empty or contains only a seed. */
+export function showsOnlySeed(doc: Pick<BareDoc, 'version'>): boolean {
+  for (const [actor] of doc.version().entries()) if (!isSeedActor(actor)) return false
+  return true
 }

@@ -2,27 +2,81 @@
  * Migration internals used by the client SDK. They are attached to the migration object, so that bundlers can drop them
  * from applications without migrations.
  */
-import type { readableSnapshot } from './bare-doc.ts'
+import type { JsonValue } from '../codec/json.ts'
+import type { TypeTable } from '../kernel/container.ts'
+import type { BareDoc } from './bare-doc.ts'
 import type { Versioned } from './migration-marks.ts'
+import type { FieldSpecs } from './schema.ts'
 
-/** An empty change that is applied to a document once. */
-export interface Mark {
+/** A migration, or a marker: an empty change that records a skipped migration or retired fields. */
+export interface Step {
+  /** The migration's name. Absent for a marker. */
+  readonly name?: string
   isDone(doc: Versioned): boolean
-  change(doc: { readonly incarnation: string }): Uint8Array
+  /** @param warn receives errors that a migration throws while converting deleted tree nodes. */
+  change(doc: BareDoc<FieldSpecs, JsonValue>, types: TypeTable, warn: (cause: unknown) => void): Uint8Array
+}
+
+/**
+ * Why a step was not stored: it is `invalid`, the document was `closed`, the user was `denied`, the server asks to try
+ * `later`, it gave an `unreadable` answer, or it has `refused` for another reason.
+ */
+export type MigrationFailure = 'invalid' | 'closed' | 'denied' | 'later' | 'unreadable' | 'refused'
+
+/** The client in which a document is migrated. @typeParam E the class of its errors. */
+export interface MigrationHost<E> {
+  readonly replica: {
+    readonly doc: BareDoc<FieldSpecs, JsonValue>
+    readonly isLive: boolean
+    /** The number of the user's edits that the server has not stored. */
+    readonly pending: number
+    /** Also has the provisional changes of others. */
+    readonly state?: { readonly pending: readonly unknown[] }
+    /** Is replaced when the permissions change. */
+    readonly access?: unknown
+    saved(): Promise<void>
+  }
+  readonly types: TypeTable
+  mayWrite(): boolean
+  /** Resolves once this migration, or another one with the same name, has been applied. */
+  submit(change: Uint8Array): Promise<void>
+  /** Returns the error for a step that has thrown. */
+  invalid(message: string, cause: unknown): E
+  /** Returns undefined unless `cause` is an error of the client. */
+  failureOf(cause: unknown): MigrationFailure | undefined
+  warn(problem: string, cause: unknown): void
+  /** Returns a function that cancels the timer. */
+  retryLater(failures: number, run: () => void): () => void
+  onStatus(): void
+}
+
+export interface MigrationRun<E> {
+  /** Whether the document still needs a migration. */
+  readonly isBehind: boolean
+  /** Whether `loaded` must wait for migrations while the client is online. */
+  readonly isWaiting: boolean
+  /** Set if a migration step has thrown. `loaded` then rejects. */
+  readonly error: E | undefined
+  /** An error despite which the document is usable. */
+  readonly failure: E | undefined
+  /** Starts the next step if possible. Called when the connection or the document may have changed. */
+  touch(): void
+  close(): void
 }
 
 export interface MigrationPlan {
   /** The suffix that a new document adds to its incarnation to show that it does not need this migration. */
   readonly suffix: string
-  /** A change that marks a document as migrated without running the migration function. */
-  readonly skip: Mark['change']
-  /** Returns the input of the migration, which need not include fields of unknown types. */
-  readonly snapshot: typeof readableSnapshot
+  readonly step: Step
+  /** Marks a document as migrated without running the migration function. */
+  readonly skip: Step
   /**
-   * Returns one marker change for each field whose type changes.
+   * Returns one marker for each field whose type changes.
    * @param position the index of the migration in the application's list.
    */
-  retirements(position: number): readonly Mark[]
+  retirements(position: number): readonly Step[]
+  /** Runs an open document's outstanding migrations whenever it is online and writable. */
+  start<E>(plans: readonly MigrationPlan[], host: MigrationHost<E>): MigrationRun<E>
 }
 
 export const PLAN: unique symbol = Symbol.for('joinery.plan')

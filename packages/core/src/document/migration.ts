@@ -19,6 +19,7 @@ import { emptyMigration, migrationChange, withIdsOf } from './migration-change.t
 import { hasAuthor, hasMigration, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
 import { absentRecords, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
+import { Migrator } from './migrator.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
 import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } from './schema.ts'
@@ -102,8 +103,9 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   const isDone = (doc: Versioned): boolean => hasMigration(doc, replica)
   const plan: MigrationPlan = {
     suffix: incarnationSuffix(replica),
-    skip: ({ incarnation }) => emptyMigration(replica, incarnation),
-    snapshot: readableSnapshot,
+    step: { name, isDone, change: (doc, ...rest) => change(readableSnapshot(doc), ...rest) },
+    skip: { isDone, change: ({ incarnation }) => emptyMigration(replica, incarnation) },
+    start: (plans, host) => new Migrator(plans, host),
     retirements: (position) =>
       retirementAuthors(from, to, position).map((author) => ({
         isDone: (doc) => hasAuthor(doc, author),
