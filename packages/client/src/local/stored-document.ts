@@ -2,11 +2,12 @@
  * One replica's cursor in a stored document: the log of its current generation, its record, and its stashed edits. The
  * caller holds the document's lock, and reads what other tabs have written before it writes.
  */
+
 import type { DocumentHead, DocumentKey, NewEntry, Store } from '@joinery/sync'
 import type { LiveLimits } from '../common/limits.ts'
 import { type LoadedReplica, loadRecord } from './load.ts'
 import { type DocRecord, documentKey, recordName, type StashedEdit, stashedPrefix, writeRecord } from './records.ts'
-import { freeGeneration } from './stored-log.ts'
+import { endGeneration, freeGeneration } from './stored-log.ts'
 
 /** Advances a cursor to the given head. Resolves to false if the document has to be loaded instead. */
 export type ReadOn = (stored: StoredDocument, record?: DocRecord, head?: DocumentHead) => Promise<boolean>
@@ -130,13 +131,4 @@ export class StoredDocument {
 
 export function isSame(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, i) => byte === b[i])
-}
-
-/** Deletes a generation that no record refers to any more. */
-export async function endGeneration(store: Store, key: DocumentKey): Promise<void> {
-  const head = await store.head(key)
-  if (head === undefined || head.deleted) return
-  const entries = [{ change: new Uint8Array(0), attributes: '' }]
-  const { version, incarnation } = head
-  await store.commit({ key, expectedVersion: version, kind: 'end', incarnation, entries })
 }

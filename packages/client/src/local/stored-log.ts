@@ -35,3 +35,12 @@ export async function freeGeneration(
   while ((await store.head(keyOf(generation))) !== undefined) generation += 1
   return generation
 }
+
+/** Deletes a generation that no record refers to any more. */
+export async function endGeneration(store: Store, key: DocumentKey): Promise<void> {
+  const head = await store.head(key)
+  if (head === undefined || head.deleted) return
+  const entries = [{ change: new Uint8Array(0), attributes: '' }]
+  const { version, incarnation } = head
+  await store.commit({ key, expectedVersion: version, kind: 'end', incarnation, entries })
+}

@@ -18,8 +18,7 @@ import {
 } from '../local/records.ts'
 import { storeCode } from '../local/storage-error.ts'
 import type { OpenStorage } from '../local/storage-provider.ts'
-import { endGeneration } from '../local/stored-document.ts'
-import { freeGeneration } from '../local/stored-log.ts'
+import { endGeneration, freeGeneration } from '../local/stored-log.ts'
 import { isMadeBy } from '../local/unsent.ts'
 
 /** Removes one document. Throws `CLIENT_DOCUMENT_OPEN`, `CLIENT_UNSENT` or a store error. */

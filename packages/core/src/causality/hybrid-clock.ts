@@ -6,6 +6,7 @@
  * The clock ignores timestamps further ahead than the drift limit, so that one wrong clock does not advance the others.
  * Whether to accept a change with such a timestamp is decided elsewhere, once, during admission.
  */
+import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 
 /** The starting point and drift tolerance of a `HybridClock`. */
@@ -60,5 +61,12 @@ export class HybridClock {
   /** Advances the clock to a received timestamp, unless it exceeds the drift limit. */
   observe(micros: number): void {
     if (micros > this.#last && (micros <= this.#believed || this.believes(micros))) this.#last = micros
+  }
+}
+
+/** Throws `CORE_VALUE_INVALID` unless a time is a non-negative integer that leaves room for later writes. */
+export function checkMicros(micros: number): void {
+  if (!Number.isInteger(micros) || micros < 0 || micros > limits.timeMicrosMax) {
+    refuse('CORE_VALUE_INVALID', 'expected a time in whole microseconds')
   }
 }

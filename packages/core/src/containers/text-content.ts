@@ -310,7 +310,7 @@ export abstract class TextContent extends Revocable<string> {
 
   /** A text has no moves. @internal */
   protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined, content?: string): undefined {
-    this[$.keepBody](input, loaded, [], content)
+    this[$.keepBody](input, loaded && { sequence: loaded, moves: undefined }, content)
   }
 
   /** @internal */

@@ -1,14 +1,12 @@
-/** Serializable container addresses. An address also resolves to the copy that replaces a deleted container. */
+/** The effects of an undo step, which name their containers by address. */
 
-import { ifUnlocked } from '../format-2/hidden-undo.ts'
+import { addressOf, follow } from '../kernel/addresses.ts'
 import type { Container, Effect, Inverse } from '../kernel/container.ts'
 import { revertIn } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
-import { addressOf } from '../kernel/shared-edit-marks.ts'
 import type { Address } from '../kernel/shared-edits.ts'
 import type { Spec } from '../kernel/spec.ts'
-import * as tags from '../types/tag-numbers.ts'
 
 /** An undo record: a container's address, and the inverse of an edit to that container. */
 export interface AddressedEffect {
@@ -34,20 +32,6 @@ function judging(root: Container, address: Address, schema?: Spec): Judging | un
   return follow(root, address, schema) as (Container & Judging) | undefined
 }
 
-/** Resolves an address. With `schema`, also creates handles along the path, which graphs need for undo. */
-export function follow(root: Container, address: Address, schema?: Spec): Container | undefined {
-  let container: Container | undefined = root
-  let spec = schema
-  for (let i = 0; i < address.length && container; i += 2) {
-    const step = `${address[i]}`
-    const tag = Number(address[i + 1])
-    container = container[$.childAt] ? container[$.childAt](step, tag) : container[$.find]?.(step, tag)
-    spec = spec?.fields ? spec.fields[step] : spec?.inner?.[0]
-    if (container && spec?.tag === tag) spec.handle(container)
-  }
-  return container
-}
-
 /** Updates the effect's inverse, so that undo restores the content including later remote edits. */
 export function renewed(root: Container, { address, inverse }: AddressedEffect): AddressedEffect {
   return { address, inverse: judging(root, address)?.[$.renew]?.(inverse) ?? inverse }
@@ -61,18 +45,9 @@ export function sparedBy(root: Container, { address, inverse }: AddressedEffect,
 /** Applies `inverse` to the container at `address`, or to its restored copy. Does nothing if neither exists. */
 export function revert(root: Container, { address, inverse }: AddressedEffect): void {
   const container = follow(root, address)
-  if (!container || isInDeletedNode(container)) return
-  revertIn(container, root[$.place].site.anchoring?.rewrite(container, inverse) ?? inverse)
-}
-
-/** Whether a container is inside a deleted tree node. A write there would restore the node. */
-function isInDeletedNode(container: Container): boolean {
-  const { parent } = container[$.place]
-  if (!parent) return false
-  return (
-    (parent[$.tag] === tags.tree && !parent[$.showsChild](container) && !ifUnlocked(container)) ||
-    isInDeletedNode(parent)
-  )
+  const { site } = root[$.place]
+  if (!container || site.nestedUndo?.isLocked(container)) return
+  revertIn(container, site.anchoring?.rewrite(container, inverse) ?? inverse)
 }
 
 /** The part of a document that `counterpart` needs. */

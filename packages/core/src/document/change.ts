@@ -7,6 +7,7 @@
  */
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
+import { checkMicros } from '../causality/hybrid-clock.ts'
 import { checksumOf } from '../codec/checksum.ts'
 import { readBlock, writeBlock } from '../codec/numbers.ts'
 import { plainBytes, Reader } from '../codec/reader.ts'
@@ -15,7 +16,6 @@ import { borrowView } from '../codec/words.ts'
 import { putVarint, type Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { KIND_CHANGE, kindIn } from '../kernel/frame.ts'
-import { checkMicros } from '../kernel/registers/writes.ts'
 import * as limits from '../limits.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
 import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE } from './change-layout.ts'

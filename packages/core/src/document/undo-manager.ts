@@ -7,8 +7,6 @@
  */
 
 import type { JsonValue } from '../codec/json.ts'
-import { withWholeCreations } from '../format-2/creation-undo.ts'
-import { unlockHidden } from '../format-2/hidden-undo.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { noteDeleted } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
@@ -189,8 +187,7 @@ export class UndoManager {
     this.#closed = true
     try {
       return this.#change(() => {
-        const effects = withWholeCreations(this.#root, step.effects)
-        unlockHidden(this.#root, effects)
+        const effects = this.#site.nestedUndo?.begin(this.#root, step.effects) ?? step.effects
         // If an element is kept because others have edited it, do not revert anything inside it.
         const spared = effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
         for (const effect of effects.toReversed()) {

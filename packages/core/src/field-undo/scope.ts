@@ -1,10 +1,9 @@
 /** Decides which effects of an undo step belong to a field. */
 import { isSameJson } from '../codec/difference.ts'
-import { follow } from '../document/address.ts'
 import { refuse } from '../errors.ts'
+import { addressOf, follow } from '../kernel/addresses.ts'
 import { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { addressOf } from '../kernel/shared-edit-marks.ts'
 import type { Address } from '../kernel/shared-edits.ts'
 import { recordOf, type StoredRecord } from '../reads/records.ts'
 import type { RichText } from '../rich/rich-text.ts'

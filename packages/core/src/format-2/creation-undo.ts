@@ -3,13 +3,12 @@
  * otherwise bring back an emptied record. If the step wrote only one field, such as a vote, that write is reverted.
  */
 
-import { follow } from '../document/address.ts'
-import type { Container } from '../kernel/container.ts'
+import { follow } from '../kernel/addresses.ts'
+import type { Container, StepEffect } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Address } from '../kernel/shared-edits.ts'
 import { isEditedByOthers } from '../map/last-editor.ts'
-import type { OrMap } from '../types/or-map.ts'
-import type { StepEffect } from './hidden-undo.ts'
+import type { Slots } from '../types/slots.ts'
 
 /** A value that a step has created, and the later effects inside it. */
 interface Creation {
@@ -38,5 +37,8 @@ function isOwnRecord(root: Container, { address, effects }: Creation): boolean {
   const record = follow(root, address)
   if (record === undefined) return false
   const { parent, step } = record[$.place]
-  return !isEditedByOthers(record, (parent as OrMap).slots.get(step as string, record[$.tag]))
+  return !isEditedByOthers(
+    record,
+    (parent as unknown as { readonly slots: Slots }).slots.get(step as string, record[$.tag]),
+  )
 }

@@ -260,13 +260,19 @@ export class Deletions {
     if (this.#pending.length === 0) return
     const { first, count, mark } = this.#pending[0] as MarkedRun
     if (this.#pending.length === 1 && mark === DELETED_HERE) writePlainRow(out, first, count)
-    else writeRows(out, this.#pending, false)
+    else this.#writeRows(out, this.#pending, false)
     this.#pending = NOTHING_YET
   }
 
   writeState(out: Encoder): void {
     const { idCount, length } = this.#host[$.sequence]
-    writeRows(out, toRows(out, this.#order(), this.#marks.spans(idCount - length) ?? this.#table().all()), true)
+    this.#writeRows(out, toRows(out, this.#order(), this.#marks.spans(idCount - length) ?? this.#table().all()), true)
+  }
+
+  #writeRows(out: Encoder, rows: readonly MarkedRun[], isState: boolean): void {
+    writeRows(out, rows, isState, (content) =>
+      this.#host[$.writeContent](out, [{ content, from: 0, count: content.length }]),
+    )
   }
 }
 

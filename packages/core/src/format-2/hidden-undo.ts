@@ -3,14 +3,9 @@
  * when the other user undoes too. A step that restores nothing leaves hidden records alone: its author could not see
  * what it removes.
  */
-import type { Container, Inverse } from '../kernel/container.ts'
+import type { Container, StepEffect } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import type { Address } from '../kernel/shared-edits.ts'
-
-export interface StepEffect {
-  readonly address: Address
-  readonly inverse: Inverse
-}
+import * as tags from '../kernel/tags.ts'
 
 export const hiddenChild: unique symbol = Symbol.for('joinery.hiddenChild')
 
@@ -43,6 +38,16 @@ export function unlock(container: Container): void {
 
 export function ifUnlocked(container: Container | undefined): Container | undefined {
   return container && unlocked.get(container) === container[$.place].site.stamp ? container : undefined
+}
+
+/** Whether a container is inside a deleted tree node. A write there would restore the node. */
+export function isInDeletedNode(container: Container): boolean {
+  const { parent } = container[$.place]
+  if (!parent) return false
+  return (
+    (parent[$.tag] === tags.tree && !parent[$.showsChild](container) && !ifUnlocked(container)) ||
+    isInDeletedNode(parent)
+  )
 }
 
 /** Called when the step shows the container itself. */

@@ -9,10 +9,8 @@
  * gap and the mark of the last row but one, since an author's corrections often alternate with another's deletion.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import { writeWtf8 } from '../codec/wtf8.ts'
 import type { Decoder, Encoder } from '../kernel/codec.ts'
 import { checkMentioned, readDot, writeDot } from '../kernel/dots.ts'
-import { writeItem } from '../kernel/lists/items.ts'
 import { type Ids, readIdRun } from '../kernel/lists/runs.ts'
 import { hasExtension } from '../kernel/parts.ts'
 import * as limits from '../limits.ts'
@@ -28,7 +26,12 @@ const PLAIN = 4 + HAS_DOT
 /** A state omits the content of shown ids, which is in its body. */
 const carriesContent = (mark: Mark, isState: boolean): boolean => mark.seconds > 0 && (!isState || hides(mark))
 
-export function writeRows(out: Encoder, rows: readonly MarkedRun[], isState: boolean): void {
+export function writeRows(
+  out: Encoder,
+  rows: readonly MarkedRun[],
+  isState: boolean,
+  writeContent: (content: Content) => void,
+): void {
   let numbers: Map<string, number> | undefined
   for (let i = 0; i < rows.length; i += 1) {
     const row = rows[i] as MarkedRun
@@ -50,6 +53,7 @@ export function writeRows(out: Encoder, rows: readonly MarkedRun[], isState: boo
     else {
       numbers ??= new Map()
       writeRow(out, row, former, numbers, isState)
+      if (carriesContent(row.mark, isState)) writeContent(row.content as Content)
     }
   }
 }
@@ -83,7 +87,6 @@ function writeRow(
     numbers.set(`${encoded}`, numbers.size + 2)
     for (const value of encoded) out.writer.varint(value)
   }
-  if (carriesContent(row.mark, isState)) writeContent(out, row.content as Content)
 }
 
 /** Negative unless the row has later ids of the same actor. */
@@ -102,11 +105,6 @@ function writeIds(out: Encoder, row: MarkedRun, mark: number, former: MarkedRun 
 function encodeMark(out: Encoder, { counts, seconds }: Mark, isState: boolean): number[] {
   const pairs = Array.from(counts, ([actor, count]) => [out.reference(actor), count] as const)
   return [isState ? seconds : Math.sign(seconds), counts.size, ...pairs.sort(([a], [b]) => a - b).flat()]
-}
-
-function writeContent({ writer }: Encoder, content: Content): void {
-  if (typeof content === 'string') writer.string(content, writeWtf8)
-  else for (const item of content) writeItem(writer, item)
 }
 
 /** Throws `CORE_DECODE_*`. */

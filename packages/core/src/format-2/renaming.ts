@@ -3,7 +3,7 @@ import { dotActor, packDot } from '../causality/dot.ts'
 import { hasExtension } from '../kernel/parts.ts'
 import { firstWhere } from '../lists.ts'
 import { copyWrites } from '../renaming/bodies.ts'
-import { type Copying, type Extensions, readers } from '../renaming/sequences.ts'
+import { type Copying, type Extensions, readers, writeContent } from '../renaming/sequences.ts'
 import { type Order, receivedOrder } from './elements.ts'
 import { readRows, writeRows } from './mark-codec.ts'
 import { clip } from './marks.ts'
@@ -40,5 +40,6 @@ function copyMarks({ input, out, rename }: Copying, tag: number, renamed: Order)
       markedRuns(renamed, rows).sort((a, b) => a.first - b.first),
     ),
     true,
+    (content) => writeContent(out, typeof content === 'string', [content]),
   )
 }

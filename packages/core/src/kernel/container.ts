@@ -18,6 +18,7 @@ import { Handle } from './handle.ts'
 import type { Ids, Run } from './lists/runs.ts'
 import * as $ from './members.ts'
 import type { Patch, Path } from './patch.ts'
+import type { Address } from './shared-edits.ts'
 import { Site } from './site.ts'
 
 /** A container with child containers. */
@@ -72,6 +73,22 @@ export type Inverse = readonly [does: string, ...needs: JsonValue[]]
 
 /** A mutated container, and how to undo the mutation. */
 export type Effect = readonly [Container, Inverse]
+
+/** An effect in an undo step. @internal */
+export interface StepEffect {
+  readonly address: Address
+  readonly inverse: Inverse
+}
+
+/** What undo has to observe only if containers can be deleted. @internal */
+export interface NestedUndo {
+  /** Called before a step is undone. Returns the effects to revert. */
+  begin(root: Container, step: readonly StepEffect[]): readonly StepEffect[]
+  /** Whether undo must leave a container alone. */
+  isLocked(container: Container): boolean
+  /** Notes that undo has restored another user's element. */
+  markOthers(list: Container, element: number): void
+}
 
 /** Creates a container for a received type tag. Returns undefined if this build does not know the tag. */
 export type TypeTable = (tag: number, place: Place) => Container | undefined
@@ -134,8 +151,8 @@ export class ContainerSite extends Site {
   declare steps: (() => readonly object[][]) | undefined
   /** Records how to undo a deletion from a list or text. Set by the undo manager. @internal */
   noteDeleted: ((list: Container, position: number, count: number) => void) | undefined
-  /** See `markOthers`. Set by lists, maps and trees, because only their undo reads these marks. @internal */
-  markOthers: ((list: Container, element: number) => void) | undefined
+  /** Set by lists, maps and trees. Loading creates one of each type, even if all of them stay unread. @internal */
+  nestedUndo: NestedUndo | undefined
   /** Set by the undo manager if the schema has a rich-text field. @internal */
   anchoring: Anchoring | undefined
 }

@@ -1,6 +1,6 @@
 /**
  * Copies and restores a container of any type. Records and texts have no methods for this, because bundlers would keep
- * those in pages without undo.
+ * those in pages that have no list, map or tree.
  */
 import type { JsonValue } from '../codec/json.ts'
 import type { Container } from './container.ts'

@@ -5,8 +5,6 @@ import type { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE } from './block-layout.ts'
-import type { State } from './contract.ts'
-import * as $ from './members.ts'
 import type { Site } from './site.ts'
 
 export { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
@@ -57,12 +55,4 @@ function readActor(reader: Reader, known: ActorTable | undefined): ActorId {
     // Rethrow as a decoding error, which includes the byte offset.
     return reader.invalid('invalid actor id')
   }
-}
-
-/** Returns the indices of the actors that the state refers to, sorted by actor id. */
-export function actorsOf(container: State): number[] {
-  const { actors } = container[$.place].site
-  const table: number[] = []
-  for (let actor = 0; actor < actors.ids.length; actor += 1) if (container[$.refersTo](actor)) table.push(actor)
-  return table.length > 1 ? table.sort(actors.compare) : table
 }

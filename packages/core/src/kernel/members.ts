@@ -121,6 +121,7 @@ export const removeChild: unique symbol = /* @__PURE__ */ Symbol.for('joinery.re
 export const removeElement: unique symbol = /* @__PURE__ */ Symbol.for('joinery.removeElement')
 export const removeKey: unique symbol = /* @__PURE__ */ Symbol.for('joinery.removeKey')
 export const renew: unique symbol = /* @__PURE__ */ Symbol.for('joinery.renew')
+export const repeater: unique symbol = /* @__PURE__ */ Symbol.for('joinery.repeater')
 export const replica: unique symbol = /* @__PURE__ */ Symbol.for('joinery.replica')
 export const requireAddable: unique symbol = /* @__PURE__ */ Symbol.for('joinery.requireAddable')
 export const requireOpen: unique symbol = /* @__PURE__ */ Symbol.for('joinery.requireOpen')

@@ -3,18 +3,10 @@
 import { dotActor } from '../causality/dot.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { addressOf } from './addresses.ts'
 import type { Container } from './container.ts'
 import * as $ from './members.ts'
 import type { Address } from './shared-edits.ts'
-
-export function addressOf(container: Container): Address {
-  const address: (string | number)[] = []
-  for (let child = container; child[$.place].parent; child = child[$.place].parent) {
-    const { parent, step } = child[$.place]
-    address.push(child[$.tag], parent[$.stepName]?.(step) ?? step)
-  }
-  return address.reverse()
-}
 
 /**
  * For each container, the migrations that ran while it held only the local user's writes. They cannot have overwritten

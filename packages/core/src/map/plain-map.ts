@@ -3,6 +3,7 @@
  * `OrMap`, and the same `KeyedWrites` stores and merges its values. It has no nested containers and no undo, which make
  * up most of the code of a map. A container that another replica puts under a key counts as an unknown type.
  */
+
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { checkKey } from '../containers/struct.ts'
 import { CausalContainer } from '../kernel/causal-container.ts'
@@ -14,10 +15,12 @@ import { hasExtension, ListOrder, skipPart } from '../kernel/parts.ts'
 import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
 import { readWrites } from '../kernel/registers/writes-delta.ts'
+import type { Repeater } from '../kernel/repetition.ts'
 import type { Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
+import { repeatKeys } from './repeated-keys.ts'
 import { WrittenValue } from './written-value.ts'
 
 /** The handle of a `plainMap` field. In a document that knows all types, it is an `OrMap`. */
@@ -129,6 +132,11 @@ export class PlainMap extends CausalContainer implements PlainValues {
       this.#writes.join(input, delta, this[$.place].site.patches && ((key) => changed.add(key)))
       for (const key of changed) this.#tell(key)
     }
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatKeys
   }
 }
 

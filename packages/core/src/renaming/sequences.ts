@@ -106,7 +106,8 @@ function piecesOf(run: Run, byDot: readonly Run[], content: Content): Content[] 
   return pieces
 }
 
-function writeContent({ writer }: Encoder, isText: boolean, pieces: readonly Content[]): void {
+/** Writes the content of a text or list. */
+export function writeContent({ writer }: Encoder, isText: boolean, pieces: readonly Content[]): void {
   if (isText) writer.string(pieces.join(''), writeWtf8)
   else for (const piece of pieces) for (const item of piece as readonly Item[]) writeItem(writer, item)
 }

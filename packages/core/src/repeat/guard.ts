@@ -1,10 +1,11 @@
 /** Refuses the parts of an edit that would mean something else in the target. */
+
+import * as $ from '../kernel/members.ts'
+import { type Guard, type IdMap, isSame, type Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 import type { Tree } from '../types/tree.ts'
-import * as $ from './keys.ts'
 import { withOwnBlocks } from './rich/blocks.ts'
 import { formatsLostText, misplacesText, reshapesLostTable } from './rich/guard.ts'
-import { type Guard, type IdMap, isSame, type Target } from './target.ts'
 
 export const sameMeaning: Guard = {
   refuses(was, is, to, ids, typing) {

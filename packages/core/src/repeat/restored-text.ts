@@ -1,8 +1,8 @@
 /** Undo restores text as a copy with new ids. Without that undo, edits of the copy apply to the original. */
 import { formatElementId } from '../kernel/lists/element-id.ts'
+import * as $ from '../kernel/members.ts'
+import type { IdMap, Target } from '../kernel/repetition.ts'
 import type { Text } from '../types/text.ts'
-import * as $ from './keys.ts'
-import type { IdMap, Target } from './target.ts'
 
 /** The runs of each text that have been looked at. */
 const seen = new WeakMap<Target, Set<string>>()

@@ -1,8 +1,8 @@
 import type { SchemaDoc } from '../document/doc.ts'
+import * as $ from '../kernel/members.ts'
 import type { Patch } from '../kernel/patch.ts'
+import type { Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
-import * as $ from './keys.ts'
-import type { Target } from './target.ts'
 
 /**
  * Returns the field names, keys and ids on the paths that an edit changed. Returns undefined if the patches are

@@ -3,13 +3,13 @@
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { SchemaDoc } from '../document/doc.ts'
 import { findElementId } from '../kernel/lists/element-id.ts'
+import * as $ from '../kernel/members.ts'
 import type { Patch } from '../kernel/patch.ts'
+import { type EditedRange, type IdMap, isSame, type Target, type Typing } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 import type { Struct } from '../types/struct.ts'
 import type { Text } from '../types/text.ts'
-import * as $ from './keys.ts'
 import { pairRestored } from './restored-text.ts'
-import { type EditedRange, type IdMap, isSame, type Target, type Typing } from './target.ts'
 
 /**
  * Returns undefined if the patches remove keys or shift list indices, since their paths are then ambiguous.

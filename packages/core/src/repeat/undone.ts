@@ -2,15 +2,15 @@
  * Finds the deletions that a later edit of the same history undoes. Repeating the two one by one would replace the
  * content with a copy, and drop what others have added to it.
  */
-import { follow } from '../document/address.ts'
+
 import type { SchemaDoc } from '../document/doc.ts'
+import { addressOf, follow } from '../kernel/addresses.ts'
 import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { Patch } from '../kernel/patch.ts'
-import { addressOf } from '../kernel/shared-edit-marks.ts'
+import type { EditedRange, Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 import { indexOf } from './elements.ts'
-import * as $ from './keys.ts'
-import type { EditedRange, Target } from './target.ts'
 import { idsOf, typingIn } from './typing.ts'
 
 type AnyDoc = Pick<SchemaDoc, 'find'>

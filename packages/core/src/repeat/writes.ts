@@ -5,7 +5,7 @@ import type { SchemaDoc } from '../document/doc.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Register } from '../kernel/registers/register.ts'
-import type { Writes } from './target.ts'
+import type { Writes } from '../kernel/repetition.ts'
 
 export class WritesSince implements Writes {
   readonly #before: Pick<SchemaDoc, 'known'>

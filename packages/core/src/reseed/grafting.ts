@@ -1,6 +1,7 @@
 /** The state of one comparison of a seed with the stored document. */
+
+import { isSame, type Target } from '../kernel/repetition.ts'
 import type { RepeatedEdits } from '../repeat/edits.ts'
-import { isSame, type Target } from '../repeat/target.ts'
 import { idsIn, type SeedNames } from './names.ts'
 
 /** One value in the device's seed, after the device's edits, and in the stored document. */

@@ -1,8 +1,8 @@
 /** Pairs the records of lists, maps, graphs and trees, and offers those that the stored document lacks. */
 import type { JsonValue } from '../codec/json.ts'
+import * as $ from '../kernel/members.ts'
+import { specFrom, type Target } from '../kernel/repetition.ts'
 import { pushTo } from '../lists.ts'
-import * as $ from '../repeat/keys.ts'
-import { specFrom, type Target } from '../repeat/target.ts'
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import { type Graft, type Grafting, isEdited, type Versions } from './grafting.ts'

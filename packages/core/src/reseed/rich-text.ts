@@ -1,11 +1,11 @@
 /** Pairs the formats and containers of a seeded rich text with stored ones, by the characters that they cover. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Pair } from '../diff/sequence.ts'
+import * as $ from '../kernel/members.ts'
+import type { Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 import { firstWhere } from '../lists.ts'
-import * as $ from '../repeat/keys.ts'
 import { formatsOf, headAt, mapOf, PARENT, pathOf, textOf } from '../repeat/rich/stored.ts'
-import type { Target } from '../repeat/target.ts'
 import { MARKER_BEFORE } from '../rich/blocks.ts'
 import { Anchors, type Format, OUTSIDE } from '../rich/formats.ts'
 import { INSIDE } from '../rich/names.ts'

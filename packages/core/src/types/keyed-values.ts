@@ -10,6 +10,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
 import { type Generation, NEVER_REMOVED } from '../format-2/generation.ts'
 import { Generations, hasTombstones } from '../format-2/generations.ts'
+import { nestedUndo } from '../format-2/nested-undo.ts'
 import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
 import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
@@ -26,7 +27,6 @@ import { readRegister } from '../kernel/registers/register-block.ts'
 import { readSingle } from '../kernel/registers/write-block.ts'
 import type { Write } from '../kernel/registers/writes.ts'
 import { namesRestored, readWrites, type WritesDelta, writesOf } from '../kernel/registers/writes-delta.ts'
-import { markOthers } from '../kernel/shared-edit-marks.ts'
 import { isRest, jsonBy, requireResettable, type Spec, typesOf } from '../kernel/spec.ts'
 import { beforeArrival } from '../map/last-editor.ts'
 import { rescueOf } from '../map/rescue.ts'
@@ -71,7 +71,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     const { site } = this[$.place]
     enableDeferral()
     site.cutTally ??= (place) => new RemovableCounterState(place)
-    site.markOthers = markOthers
+    site.nestedUndo = nestedUndo
     if (site.standalone) site.types ??= types ?? typesOf(values)
   }
 

@@ -5,6 +5,7 @@
  * ties. Conflicts: the losing write is dropped; under a removable key it is kept hidden until overwritten (see
  * `kernel/registers/register-state.ts`). Space: one value. See `MvRegister` to read all concurrent writes.
  */
+
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
@@ -12,6 +13,8 @@ import * as $ from '../kernel/members.ts'
 import { isUnwritten, Register } from '../kernel/registers/register.ts'
 import type { RegisterState } from '../kernel/registers/register-state.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
+import { repeatLww } from '../kernel/repeated-values.ts'
+import type { Repeater } from '../kernel/repetition.ts'
 import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
@@ -51,5 +54,10 @@ export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
   /** Returns the value, or null if the register was never written. */
   toJSON(): NoInfer<T> | null {
     return this.state.value as T | null
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatLww
   }
 }

@@ -5,6 +5,7 @@
  * `values` lists the concurrent values, and the next write resolves the conflict. Space: one value per concurrent
  * write. See `LwwRegister` for a register that picks a winner.
  */
+
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
@@ -12,6 +13,8 @@ import * as $ from '../kernel/members.ts'
 import { Register } from '../kernel/registers/register.ts'
 import type { RegisterState } from '../kernel/registers/register-state.ts'
 import { type Stamp, withoutFallbacks } from '../kernel/registers/writes.ts'
+import { repeatMultiValue } from '../kernel/repeated-values.ts'
+import type { Repeater } from '../kernel/repetition.ts'
 import { loadEncoded } from '../kernel/standalone.ts'
 import * as tags from './tag-numbers.ts'
 
@@ -42,5 +45,10 @@ export class MvRegister<T extends JsonValue = JsonValue> extends Register {
 
   toJSON(): NoInfer<T>[] {
     return [...this.values]
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatMultiValue
   }
 }

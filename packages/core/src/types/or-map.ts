@@ -22,11 +22,13 @@ import { NONE } from '../kernel/key-rows.ts'
 import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
 import { checkStamp, replicaOfWrite, type Stamp, withoutFallbacks } from '../kernel/registers/writes.ts'
+import type { Repeater } from '../kernel/repetition.ts'
 import { hasContent } from '../kernel/shared-edit-marks.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { loadEncoded } from '../kernel/standalone.ts'
 import { trialActor } from '../kernel/trial-actor.ts'
 import { KeyedEdits } from '../map/keyed-edits.ts'
+import { repeatKeys } from '../map/repeated-keys.ts'
 import { changedPart, refuseSpreadRecords, rewrite } from '../map/rewrite.ts'
 import { fill } from './fill.ts'
 import type { MapInput, MapValue, MemberJson, PlainJson } from './json-of.ts'
@@ -291,5 +293,10 @@ export class OrMap<
   /** @internal */
   [tombstones](): Expiring[] {
     return purgedKeys(this)
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatKeys
   }
 }

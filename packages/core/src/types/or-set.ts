@@ -24,6 +24,8 @@ import { dotOrder, readDots, readOwnDot, writeDot, writeDots } from '../kernel/d
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
 import { mentionsActor } from '../kernel/registers/writes.ts'
+import { repeatMembers } from '../kernel/repeated-values.ts'
+import type { Repeater } from '../kernel/repetition.ts'
 import { isPending, isPrivate, knows, sees } from '../kernel/seen.ts'
 import { type Additions, readAdditions, writeAdditions } from '../kernel/sets/additions.ts'
 import { ElementTable } from '../kernel/sets/element-table.ts'
@@ -331,5 +333,10 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /** @internal */
   override [$.codec](): StandaloneCodec {
     return causalCodec
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatMembers
   }
 }

@@ -11,6 +11,7 @@
 import type { Actor } from '../causality/actor.ts'
 import { type JsonValue, normalizeAll } from '../codec/json.ts'
 import { CoreError, refuse } from '../errors.ts'
+import { nestedUndo } from '../format-2/nested-undo.ts'
 import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Inverse, Place, TypeTable } from '../kernel/container.ts'
 import type { StandaloneCodec } from '../kernel/contract.ts'
@@ -19,9 +20,10 @@ import { assignments } from '../kernel/lists/assign-undo.ts'
 import { lookUpElementId } from '../kernel/lists/element-id.ts'
 import { type Item, Nested } from '../kernel/lists/items.ts'
 import { isOthersAt, renewElements, sparedElements } from '../kernel/lists/list-undo.ts'
+import { repeatItems } from '../kernel/lists/repeated-items.ts'
 import * as $ from '../kernel/members.ts'
 import { mergeInverses } from '../kernel/merge-inverses.ts'
-import { markOthers } from '../kernel/shared-edit-marks.ts'
+import type { Repeater } from '../kernel/repetition.ts'
 import { type Spec, typesOf } from '../kernel/spec.ts'
 import { loadEncoded } from '../kernel/standalone.ts'
 import * as limits from '../limits.ts'
@@ -51,7 +53,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     super(at)
     this[$.elements] = elements
     const { site } = this[$.place]
-    site.markOthers = markOthers
+    site.nestedUndo = nestedUndo
     if (site.standalone) site.types ??= types ?? typesOf(elements)
   }
 
@@ -301,6 +303,11 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   /** @internal */
   override [$.merge](earlier: Inverse, later: Inverse): Inverse | undefined {
     return mergeInverses(earlier, later)
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatItems
   }
 }
 

@@ -7,6 +7,7 @@ import { generation } from '../format-2/existence.ts'
 import type { Generation } from '../format-2/generation.ts'
 import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidden.ts'
 import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
+import { nestedUndo } from '../format-2/nested-undo.ts'
 import {
   hiddenNodes,
   purgedTombstones,
@@ -26,7 +27,7 @@ import type { Path } from '../kernel/patch.ts'
 import { readRegister } from '../kernel/registers/register-block.ts'
 import { readWrites } from '../kernel/registers/writes-delta.ts'
 import { isPrivate } from '../kernel/seen.ts'
-import { isShared, markOthers, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
+import { isShared, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { beforeArrival, beforeOwnEdit } from '../map/last-editor.ts'
 import { type CopiedNode, copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
 import { TreeEdits } from '../tree/edits.ts'
@@ -60,7 +61,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     super(at)
     const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
-    site.markOthers = markOthers
+    site.nestedUndo = nestedUndo
     if (site.standalone) site.types ??= types
     this[$.treeJson] = new TreeJson(this, {
       shape: () => nodes.shape,

@@ -15,10 +15,12 @@ import { savingDeleted } from '../format-2/trees.ts'
 import { type Container, type Place, type TypeTable, unrecorded } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
+import type { Repeater } from '../kernel/repetition.ts'
 import { jsonBy, type Spec, typesOf } from '../kernel/spec.ts'
 import { loadEncoded } from '../kernel/standalone.ts'
 import { trialActor } from '../kernel/trial-actor.ts'
 import * as limits from '../limits.ts'
+import { repeatNodes } from '../tree/repeated-nodes.ts'
 import { subtree } from '../tree/walks.ts'
 import type { fill } from './fill.ts'
 import type { ElementJson, InitialValues } from './json-of.ts'
@@ -296,5 +298,10 @@ export class Tree<N = Struct> extends TreeState {
   /** @internal */
   protected [$.recordJson](record: Container): JsonValue {
     return jsonBy(this.#nodes, record)
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatNodes
   }
 }

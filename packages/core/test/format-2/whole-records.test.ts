@@ -144,3 +144,16 @@ test.each(Object.entries(holders))('no random history shows half a record in a %
   })
   await fc.assert(staysWhole, { seed: historySeed, numRuns: Math.ceil(historyRuns / 2) })
 })
+
+test('a record in a part that is still unread stays whole if its creation is undone after a restart', () => {
+  const nested = defineSchema({
+    board: struct({ cards: orMap(struct({ title: lww<string>(), note: lww<string>() })) }),
+  })
+  const { ann, ben, sync } = team(nested, () => {})
+  ann.edit(({ board }) => board.cards.set('a', { title: 'roof', note: 'leaks' }))
+  sync()
+  ann.restart()
+  ann.undo()
+  ben.edit(({ board }) => board.cards.get('a')?.note.set('fixed'))
+  expect(sync()).toEqual({ board: { cards: { a: { title: 'roof', note: 'fixed' } } } })
+})

@@ -6,7 +6,7 @@ import {
   type Store,
   type StoredDocument,
 } from '@joinery/sync'
-import { damaged } from '../common/checked-records.ts'
+import { damaged } from '../common/failure.ts'
 import { misfit } from '../common/stored-document.ts'
 import type { ArchiveLimits } from './limits.ts'
 

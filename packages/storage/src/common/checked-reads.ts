@@ -5,8 +5,9 @@
 import type { DocumentHead, DocumentKey, LogEntry, LogOptions, OnDamaged, StoredSnapshot } from '@joinery/sync'
 import { DamagedRecordError } from '@joinery/sync/internal/store'
 import type { Answer, Reads } from './adapter.ts'
-import { checkedEntry, checkedHead, checkedSnapshot, damaged } from './checked-records.ts'
+import { checkedEntry, checkedHead, checkedSnapshot } from './checked-records.ts'
 import type { Unchecked } from './checksums.ts'
+import { damaged } from './failure.ts'
 
 /** Runs one read operation against a database adapter. */
 export type Ask<Source> = <R>(read: (reads: Reads<Source>, source: Source) => Answer<R>) => Answer<R>

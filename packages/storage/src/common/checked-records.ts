@@ -15,10 +15,6 @@ export interface HostValue {
   readonly value: string
 }
 
-export function damaged(type: 'head' | 'change' | 'snapshot' | 'tombstone', key: DocumentKey): DamagedRecordError {
-  return new DamagedRecordError({ type, tenant: key.tenant, id: key.id })
-}
-
 function checked<T>({ checksum, ...rest }: Unchecked<T>, checksumOf: (record: T) => number, name: DamagedRecord): T {
   if (checksum !== undefined && checksum !== checksumOf(rest as T)) throw new DamagedRecordError(name)
   return rest as T

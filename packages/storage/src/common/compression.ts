@@ -3,7 +3,7 @@
  * `MARKER`, the plain length (32 bits, big-endian), and a zlib stream (RFC 1950). This layout never changes.
  */
 import type { DocumentKey, StoredSnapshot } from '@joinery/sync'
-import { damaged } from './checked-records.ts'
+import { damaged } from './failure.ts'
 
 /** Marks a compressed snapshot. No document encoding starts with these bytes. */
 export const MARKER: readonly number[] = [0xff, 0x4a, 0x4e, 0x52, 0x59, 0x7a, 0x00, 0x01]

@@ -1,7 +1,7 @@
 /** The stored form of heads, commits and snapshots. */
 import type { DocumentKey } from '@joinery/sync'
-import { damaged } from '../common/checked-records.ts'
 import { checksum } from '../common/checksums.ts'
+import { damaged } from '../common/failure.ts'
 
 /** Fields as JSON, binary parts, and a checksum of both and of the document's key. */
 export type Row = readonly [fields: string, parts: readonly Uint8Array[], checksum: number]

@@ -1,6 +1,6 @@
 /** A client's store, which any number of pages open at once. `DESIGN.md` describes the format. */
 import type { Commit, DocumentHead, DocumentKey, LogEntry, LogOptions, Store, StoredSnapshot } from '@joinery/sync'
-import { damaged } from '../common/checked-records.ts'
+import { damaged } from '../common/failure.ts'
 import { checkCommit, checkCompaction, headAfterCommit, headAfterCompaction } from '../common/rules.ts'
 import { type Database, openDatabase, type Stores } from './database.ts'
 import { storeFailure } from './failure.ts'

@@ -15,7 +15,7 @@ import {
   type StashedEdit,
   stashedPrefix,
 } from '../../local/records.ts'
-import { endGeneration } from '../../local/stored-document.ts'
+import { endGeneration } from '../../local/stored-log.ts'
 import { logLock } from '../../tabs/bus.ts'
 import type { StoreInPage } from '../anchor.ts'
 import { changeOf } from '../local-write-ahead.ts'

@@ -16,6 +16,8 @@ import {
 } from '../container.ts'
 import type { Apply, StandaloneCodec } from '../contract.ts'
 import * as $ from '../members.ts'
+import { repeatCount } from '../repeated-values.ts'
+import type { Repeater } from '../repetition.ts'
 import { plainCodec } from '../standalone.ts'
 import { CounterState } from './counter-state.ts'
 
@@ -183,5 +185,10 @@ export abstract class Counter extends Container {
   /** @internal */
   override [$.codec](): StandaloneCodec {
     return plainCodec
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatCount
   }
 }

@@ -17,7 +17,7 @@ import { isPending, knows } from '../seen.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import { Movable } from './movable.ts'
 import { ALIAS_IDS_MAX } from './moves.ts'
-import { copySequence } from './sequence-undo.ts'
+import { copySequence, pasteSequence } from './sequence-undo.ts'
 
 /** Extra data in a copied list, so that element ids from earlier copies still resolve. */
 type Aliases = { readonly aliases?: readonly (readonly [first: string, copy: string, count: number])[] }
@@ -84,6 +84,6 @@ export abstract class Aliased extends Movable {
     for (const [first, copy, count] of (copied as Aliases).aliases ?? []) {
       this.#alias(findElementId(site, first), findElementId(site, copy), count)
     }
-    super[$.paste](copied)
+    pasteSequence(this, copied)
   }
 }

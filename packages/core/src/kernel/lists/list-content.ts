@@ -217,8 +217,8 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   }
 
   /** Restores the note that others have edited a record, which a restart forgets while that is hidden. @internal */
-  protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
-    super[$.bringBack](first, size, saved)
+  protected override [$.bringBack](first: number, size: number, saved: SavedContent, isEmptied?: boolean): void {
+    super[$.bringBack](first, size, saved, isEmptied)
     for (const [i, [, , isShared]] of (saved as JsonValue[][]).entries()) {
       const container = isShared && this[$.keepsContent](first + i) && this.#children.get(first + i)
       if (container) markSharedEdit(container)

@@ -1,5 +1,6 @@
 /** Merges list moves received from other replicas. See `moves.ts` for the merge rule. */
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
+import { receivedOrder } from '../../format-2/elements.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import type { Decoder } from '../container.ts'
 import type { Apply } from '../contract.ts'
@@ -170,7 +171,7 @@ export abstract class Movable extends LocalMoves {
   protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined, content?: readonly Item[]): Apply {
     const { moves, deleted } = readMoves(input)
     if (input.context) checkMoves(input, { moves, deleted }, loaded)
-    this[$.keepBody](input, loaded, moves, content)
+    this[$.keepBody](input, loaded && receivedOrder(loaded, moves), content)
     return () => {
       this.#movedThere = moves.length === 0 ? undefined : new Set(moves.map(({ element }) => element))
       const adopted = this.isBottom() ? new Set(deleted) : undefined

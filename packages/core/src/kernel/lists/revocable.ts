@@ -5,12 +5,11 @@
 import { packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { Deletions, type Host } from '../../format-2/deletions.ts'
-import { type Order, receivedOrder } from '../../format-2/elements.ts'
+import type { Order } from '../../format-2/elements.ts'
 import { type Hidden, hidden } from '../../format-2/hidden.ts'
 import { readRows } from '../../format-2/mark-codec.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from '../../format-2/marks.ts'
 import { fromRows } from '../../format-2/state-rows.ts'
-import type { Sequence } from '../../sequence/sequence.ts'
 import type { Decoder } from '../container.ts'
 import type { Apply } from '../contract.ts'
 import * as $ from '../members.ts'
@@ -18,9 +17,8 @@ import { hasExtension } from '../parts.ts'
 import { lookUpElementId } from './element-id.ts'
 import { Nested } from './items.ts'
 import type { Content as SavedContent } from './local-edits.ts'
-import type { Move } from './moves.ts'
 import { Ordered } from './ordered.ts'
-import { insertCopies, pasteSequence } from './sequence-undo.ts'
+import { insertCopies } from './sequence-undo.ts'
 
 // V8 does not cache `super[symbol]`, and this runs on every key.
 const joinBody = Ordered.prototype[$.joinPlain]
@@ -40,7 +38,6 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   #body: { readonly order: Order; readonly content: Content } | undefined
   /** The delta that is being merged. */
   #delta: Decoder | undefined
-  #isEmptied = false
 
   /** Returns the approximate size that hidden content has in a snapshot. @internal */
   protected abstract [$.sizeOf](first: number, content: C): number
@@ -84,9 +81,9 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   }
 
   /** Keeps the order and content of a received state, to which its marks refer. @internal */
-  protected [$.keepBody](input: Decoder, loaded: Sequence | undefined, moves: readonly Move[], content?: C): void {
-    if (loaded === undefined || (input.format !== 2 && !this[$.deletions])) return
-    this.#body = { order: receivedOrder(loaded, moves), content: content as C }
+  protected [$.keepBody](input: Decoder, order: Order | undefined, content?: C): void {
+    if (order === undefined || (input.format !== 2 && !this[$.deletions])) return
+    this.#body = { order, content: content as C }
   }
 
   /** Reads the extension. The result merges it together with the body, which `apply` merges. @internal */
@@ -121,20 +118,9 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
     }
   }
 
-  /** An emptied value gets all its saved content, even if another user's copy of it has been purged too. @internal */
-  override [$.paste](copied: JsonValue): void {
-    const { format, repairs } = this[$.place].site
-    this.#isEmptied = format === 2 && (this.length === 0 || repairs.isRescuing)
-    try {
-      pasteSequence(this, copied)
-    } finally {
-      this.#isEmptied = false
-    }
-  }
-
   /** Only the content of purged ids is inserted again. @internal */
-  protected override [$.bringBack](first: number, size: number, saved: SavedContent): void {
-    if (this[$.deletions] === undefined && !this.#isEmptied) {
+  protected override [$.bringBack](first: number, size: number, saved: SavedContent, isEmptied?: boolean): void {
+    if (this[$.deletions] === undefined && !isEmptied) {
       insertCopies(this, first, size, saved)
       return
     }
@@ -143,7 +129,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
       const content = contentOf(saved.slice(offset, offset + count))
       for (const rest of this[$.openDeletions]().cancel({ first: at, count }, content, 'own')) {
         const from = offset + rest.first - at
-        purged.push([this.#isEmptied ? rest.first : first + from, saved.slice(from, from + rest.count)])
+        purged.push([isEmptied ? rest.first : first + from, saved.slice(from, from + rest.count)])
       }
     })
     for (const [id, content] of purged) insertCopies(this, id, content.length, content)

@@ -83,6 +83,7 @@ export function copySequence(list: List): JsonValue {
 export function pasteSequence(list: List, copied: JsonValue): void {
   const { site } = list[$.place]
   const { ids, content } = copied as unknown as { readonly ids: readonly CopiedRun[]; readonly content: Content }
+  const isEmptied = site.format === 2 && (list.length === 0 || site.repairs.isRescuing)
   let offset = 0
   let at: number | undefined
   for (const [id, size, isDeleted] of ids) {
@@ -91,7 +92,7 @@ export function pasteSequence(list: List, copied: JsonValue): void {
     const part = content.slice(offset, end)
     offset = end
     if (first === undefined || !hasAll(list, first, size)) at = pasteRun(list, first, size, part, at) + size - 1
-    else if (!isDeleted) list[$.bringBack]?.(first, size, part)
+    else if (!isDeleted) list[$.bringBack]?.(first, size, part, isEmptied)
   }
   if (at !== undefined && site.anchoring?.isAnchored(list)) site.anchoring.copied(list)
 }
@@ -126,7 +127,7 @@ function insertDeleted(list: List, [id, size, at, copied, moved = id]: Deleted):
   if (here !== undefined) list[$.bringBack]?.(here, size, copied as Content)
   // A list that was copied after the deletion has different ids, so fall back to the saved index.
   else list[$.isCopy](element, list[$.pasteContent](copied, idBefore(list, Math.min(at, list.length))), size)
-  if (element !== undefined && here !== element) list[$.place].site.markOthers?.(list, element)
+  if (element !== undefined && here !== element) list[$.place].site.nestedUndo?.markOthers(list, element)
 }
 
 /** Returns the first id of a run or its copy in this sequence, or undefined if the run is missing or split. */
@@ -161,7 +162,7 @@ export function insertCopies(list: List, first: number, size: number, content: C
     list[$.isCopy](first + offset, copy, count)
   }
   if (missing.length === 0) return
-  list[$.place].site.markOthers?.(list, first)
+  list[$.place].site.nestedUndo?.markOthers(list, first)
   list[$.copiesChanged]()
 }
 

@@ -21,8 +21,12 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   /** Applies a deletion of known ids. @internal */
   protected abstract [$.bury](actor: number, counter: number, count: number): void
 
-  /** Shows deleted elements again, or inserts copies of them. @internal */
-  protected [$.bringBack]?(first: number, size: number, content: Content): void
+  /**
+   * Shows deleted elements again, or inserts copies of them.
+   * @param isEmptied whether to restore all the content, even if another user's copy of it has been purged too.
+   * @internal
+   */
+  protected [$.bringBack]?(first: number, size: number, content: Content, isEmptied?: boolean): void
 
   /** The copies that undo has made in this sequence, on any replica. @internal */
   protected get [$.restored](): Restored {

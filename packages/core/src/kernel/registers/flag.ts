@@ -1,7 +1,10 @@
 /** Base class of the two flags: boolean registers that differ in which of two concurrent writes wins. */
+
 import type { Actor } from '../../causality/actor.ts'
 import type { Place } from '../container.ts'
 import * as $ from '../members.ts'
+import { repeatFlag } from '../repeated-values.ts'
+import type { Repeater } from '../repetition.ts'
 import { Register } from './register.ts'
 import type { RegisterState } from './register-state.ts'
 
@@ -30,5 +33,10 @@ export abstract class Flag extends Register {
 
   toJSON(): boolean {
     return this.value
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatFlag
   }
 }

@@ -1,11 +1,11 @@
 /** Register writes and their timestamp ordering. */
+
 import { type ActorId, epochOf, replicaId, replicaOf } from '../../causality/actor.ts'
 import { dotActor, dotCounter } from '../../causality/dot.ts'
+import { checkMicros } from '../../causality/hybrid-clock.ts'
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { compareUtf8 } from '../../codec/utf8.ts'
-import { refuse } from '../../errors.ts'
-import * as limits from '../../limits.ts'
 import type { Site } from '../site.ts'
 
 /** An explicit timestamp for a write. Defaults to the current time and the local replica. */
@@ -26,13 +26,6 @@ export interface Write {
   readonly by: string | undefined
   /** The value that was written. */
   readonly value: JsonValue
-}
-
-/** Throws `CORE_VALUE_INVALID` unless a time is a non-negative integer that leaves room for later writes. */
-export function checkMicros(micros: number): void {
-  if (!Number.isInteger(micros) || micros < 0 || micros > limits.timeMicrosMax) {
-    refuse('CORE_VALUE_INVALID', 'expected a time in whole microseconds')
-  }
 }
 
 /** Returns the next microsecond, capped because a received time may already be the largest safe integer. */

@@ -6,6 +6,8 @@ import { refuse } from '../../errors.ts'
 import { Container, type Decoder, type Encoder, emit } from '../container.ts'
 import type { Apply, StandaloneCodec } from '../contract.ts'
 import * as $ from '../members.ts'
+import { repeatMembers } from '../repeated-values.ts'
+import type { Repeater } from '../repetition.ts'
 import { plainCodec } from '../standalone.ts'
 import { Elems, readElems } from './elems.ts'
 
@@ -119,5 +121,10 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   /** @internal */
   override [$.codec](): StandaloneCodec {
     return plainCodec
+  }
+
+  /** @internal */
+  [$.repeater](): Repeater {
+    return repeatMembers
   }
 }

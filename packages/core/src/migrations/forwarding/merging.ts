@@ -8,8 +8,8 @@ import { findElementId, formatElementId } from '../../kernel/lists/element-id.ts
 import * as $ from '../../kernel/members.ts'
 import type { Register } from '../../kernel/registers/register.ts'
 import { after, RESTORED } from '../../kernel/registers/writes.ts'
+import { isSame, type Merging, type Target } from '../../kernel/repetition.ts'
 import { pushTo } from '../../lists.ts'
-import { isSame, type Merging, type Target } from '../../repeat/target.ts'
 import type { Rga } from '../../types/rga.ts'
 import { isList } from './watch.ts'
 

@@ -1,11 +1,11 @@
 /** Reports which list elements are deleted, copied or edited by incoming changes. */
 import { packDot } from '../../causality/dot.ts'
 import type { BareDoc } from '../../document/bare-doc.ts'
+import { addressOf } from '../../kernel/addresses.ts'
 import type { Container } from '../../kernel/container.ts'
 import { isMark } from '../../kernel/lists/restored.ts'
 import { firstDot, type Ids, type Run } from '../../kernel/lists/runs.ts'
 import * as $ from '../../kernel/members.ts'
-import { addressOf } from '../../kernel/shared-edit-marks.ts'
 import type { Rga } from '../../types/rga.ts'
 import * as tags from '../../types/tag-numbers.ts'
 

@@ -1,8 +1,9 @@
 /** Detects rich text edits that depend on tables or characters that the target lacks. */
+
+import * as $ from '../../kernel/members.ts'
+import { type IdMap, isSame, type StructEdit, type Target } from '../../kernel/repetition.ts'
 import { MARKER, readHead } from '../../rich/blocks.ts'
 import { BLOCK, INSIDE } from '../../rich/names.ts'
-import * as $ from '../keys.ts'
-import { type IdMap, isSame, type StructEdit, type Target } from '../target.ts'
 import { indexInText } from '../typing.ts'
 import { seamsOf } from './seams.ts'
 import { formatsOf, headAt, isInTable, mapOf, PARENT, textOf } from './stored.ts'

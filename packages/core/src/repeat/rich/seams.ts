@@ -1,9 +1,9 @@
 /** Finds where an edit of a rich text has added text to a block, with nothing before it that the target has. */
 
+import type { EditedRange, StructEdit, Target } from '../../kernel/repetition.ts'
 import { MARKER, PARAGRAPH } from '../../rich/blocks.ts'
 import { TYPE } from '../../rich/names.ts'
 import { pairRestored } from '../restored-text.ts'
-import type { EditedRange, StructEdit, Target } from '../target.ts'
 import { idsOf, indexInText, predecessor } from '../typing.ts'
 import { formatsOf, type Head, headAt, markerAt, textOf } from './stored.ts'
 

@@ -1,13 +1,13 @@
 /** Reads a rich text from its containers. `RichText` is not imported, so that pages without one stay small. */
 import type { JsonValue } from '../../codec/json.ts'
+import * as $ from '../../kernel/members.ts'
+import type { Target } from '../../kernel/repetition.ts'
 import * as tags from '../../kernel/tags.ts'
 import { MARKER, readHead } from '../../rich/blocks.ts'
 import { Anchors, byAge, type Format, place, readFormat } from '../../rich/formats.ts'
 import { BLOCK } from '../../rich/names.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import type { Text } from '../../types/text.ts'
-import * as $ from '../keys.ts'
-import type { Target } from '../target.ts'
 
 /** The suffix of the key that holds a container's parent. */
 export const PARENT = '/in'

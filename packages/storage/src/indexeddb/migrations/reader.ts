@@ -1,7 +1,8 @@
 /** Reads a database of formats 1 to 4 as it is, for the import into format 5. */
 import type { DocumentHead, DocumentKey, StoredContent } from '@joinery/sync'
-import { checkedEntry, checkedHead, checkedSnapshot, damaged, type HostValue } from '../../common/checked-records.ts'
+import { checkedEntry, checkedHead, checkedSnapshot, type HostValue } from '../../common/checked-records.ts'
 import { decompressed } from '../../common/compression.ts'
+import { damaged } from '../../common/failure.ts'
 import { openExisting } from '../existing.ts'
 import { storeFailure } from '../failure.ts'
 import { abortOnPageExit } from '../page-exit.ts'

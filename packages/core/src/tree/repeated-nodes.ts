@@ -1,12 +1,39 @@
 /** Reapplies edits to a tree. Moves are detected by comparing position ids (`slot`), which change with every move. */
-import type { Tree } from '../types/tree.ts'
-import type { TreeNode } from '../types/tree-shape.ts'
-import * as $ from './keys.ts'
-import type { Repetition, Target } from './target.ts'
+import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import type { Repeater, Repetition, Target } from '../kernel/repetition.ts'
+import type { TreeNode, TreeShape } from '../types/tree-shape.ts'
+
+interface NodePlace {
+  readonly parent: string | undefined
+  readonly before?: string | undefined
+  readonly after?: string
+}
+
+/** The members used here. The class imports this file. */
+interface Tree extends Iterable<{ readonly id: string }> {
+  readonly [$.shape]: TreeShape
+  [$.childAt](id: string): Container | undefined
+  has(id: string): boolean
+  create(values: undefined, at: NodePlace & { readonly id: string }): void
+  move(id: string, to: NodePlace): void
+  delete(id: string): boolean
+  restore(id: string): boolean
+  purge(id: string): boolean
+}
 
 type Trees = readonly [was: Tree | undefined, is: Tree, to: Tree]
 
-export class RepeatedNodes {
+/** What has been placed is remembered from one edit of a series to the next. */
+const series = /* @__PURE__ */ new WeakMap<Repetition, RepeatedNodes>()
+
+export const repeatNodes: Repeater = (was, is, to, edit) => {
+  const nodes = series.get(edit) ?? new RepeatedNodes(edit)
+  series.set(edit, nodes)
+  nodes.repeat(...([was, is, to] as unknown as Trees))
+}
+
+class RepeatedNodes {
   readonly #edit: Repetition
   /** Nodes whose creation or move has been reapplied. */
   readonly #placed = new Set<string>()

@@ -1,11 +1,14 @@
+/** What the types need to reapply an edit to another document (see `repeat/edits.ts`). */
 import type { JsonValue } from '../codec/json.ts'
-import type { Container } from '../kernel/container.ts'
-import type { Stamp } from '../kernel/registers/writes.ts'
-import type { Spec } from '../kernel/spec.ts'
-import * as $ from './keys.ts'
+import type { Anchoring, Container } from './container.ts'
+import * as $ from './members.ts'
+import type { Stamp } from './registers/writes.ts'
+import { type Spec, specIn } from './spec.ts'
 
 /** The container members used here. Their classes are not imported, so that bundlers can drop unused types. */
 export interface Target extends Container {
+  /** All types but structs and texts have it. */
+  [$.repeater](): Repeater
   readonly length: number
   [$.find](step: string | number, tag?: number): Target | undefined
   [$.childAt](name: string, tag: number): Target | undefined
@@ -57,6 +60,38 @@ export interface IdMap {
   /** Whether an element has been given a copy. */
   isWritten(id: string): boolean
   pair(originals: readonly string[], written: readonly string[]): void
+}
+
+/** For each index, the id of the corresponding element in the target sequence, if there is one. */
+export type Counterparts = (string | undefined)[]
+
+/** The ids of a list or text before and after an edit. */
+export type Versions = readonly [before: readonly string[], now: readonly string[]]
+
+/** The elements of a list or text before and after an edit, each with its counterpart in the target. */
+export interface Alignment {
+  readonly now: readonly string[]
+  /** The counterparts of the elements before the edit. */
+  readonly old: Counterparts
+  /** The counterparts of `now`. */
+  readonly next: Counterparts
+  /** By index in `now`, whether the edit created the element. */
+  readonly isAdded: readonly boolean[]
+}
+
+/** Inserts elements from index `from` on, at most up to `end`, behind the element `last`. Returns their new ids. */
+export type InsertElements = (last: string | undefined, from: number, end: number) => string[]
+
+/** The steps that lists and texts share. */
+export interface Elements extends IdMap {
+  /** Returns a copy of a value in which references to list elements use the elements' new ids. */
+  renamed<T>(value: T): T
+  /** Pairs the elements that a restored copy shares with `was`. */
+  pairRestored(was: Target | undefined, to: Target): void
+  /** Finds the counterparts of the elements, and deletes those that the edit has deleted. */
+  deleteOld(was: Target | undefined, is: Target, to: Target, ids: Versions): Alignment
+  /** Inserts each new element after its predecessor. */
+  insertNew(is: Target, to: Target, alignment: Alignment, insert: InsertElements): void
 }
 
 /** The edited part of a text: its bounds after the edit, and by how much it grew. */
@@ -112,6 +147,14 @@ export interface Repetition {
   readonly isDiscarding?: boolean
   readonly merging?: Merging | undefined
   readonly rename?: ((text: string) => string) | undefined
+  readonly anchoring: Anchoring | undefined
+  readonly guard: Guard | undefined
+  readonly writes: Writes | undefined
+  readonly ids: Elements
+  /** Whether the edit changed or wrote a value. */
+  isEdited(was: Target | undefined, is: Target): boolean | undefined
+  /** Whether the edit merely reverts discarded edits, so that the target already has its result. */
+  reverts(is: Target, to: Target | undefined): boolean | undefined
   /** Reapplies the edit to a nested value. */
   repeat(was: Target | undefined, is: Target, to: Target | undefined): void
   /** Records that part of the edit was skipped because it depends on edits that the target lacks. */
@@ -120,15 +163,11 @@ export interface Repetition {
   adapt(): void
 }
 
+/** Applies the difference between two versions of a container to `to`, which has the same type. */
+export type Repeater = (was: Target | undefined, is: Target, to: Target, edit: Repetition) => void
+
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
 
-/** Returns the spec for a type that `source` contains. Unlike `specIn`, it cannot fail, and so needs no imports. */
-export function specFrom(source: Container, tag: number): Spec<Target> {
-  const { types } = source[$.place].site
-  return {
-    tag,
-    resettable: true,
-    create: (place) => types?.(tag, place) as Container,
-    handle: (made) => made as Target,
-  }
-}
+/** Returns the spec for a type that `source` contains. */
+export const specFrom = (source: Container, tag: number): Spec<Target> =>
+  specIn(source[$.place].site.types, tag) as Spec<Target>
