@@ -1,7 +1,7 @@
 /** A catalog shards its entries over 256 replicated documents, indexes them for queries, and exchanges deltas. */
 import type { ChangeHeader, Doc, SchemaDoc } from '@joinery/core'
 import { type EditOptions, type JoineryNode, type NodeOptions, type StopOptions, startNode } from '@joinery/node'
-import { Gatherer, storedDocuments } from '@joinery/node/internal'
+import { Gatherer, Rescues, storedDocuments } from '@joinery/node/internal'
 import type { MemoryPressure } from '@joinery/sync'
 import type { ReplicationLimits } from '@joinery/sync/replication'
 import { type Applied, DeltaApplier } from './deltas/apply.ts'
@@ -25,8 +25,8 @@ import { Combiner } from './query/combiner.ts'
 import { type QueryItem, type QueryPage, type QueryRequest, runQuery } from './query/query.ts'
 import { Table } from './query/table.ts'
 import { prepareQueries } from './query/warm-up.ts'
-import { Rescues } from './rescues.ts'
 import { ShardDocuments } from './shard-documents.ts'
+import { restoreEntry, type Survivor } from './survivors.ts'
 import type { Catalog, CatalogNews, CatalogOptions, CatalogStatus, PageOptions, Written } from './types.ts'
 
 /** The metadata fields that are indexed unless `CatalogOptions.indexed` is set. */
@@ -99,7 +99,7 @@ class RunningCatalog implements Catalog {
   readonly #conflicts: Conflicts
   readonly #combiners: readonly Combiner[]
   readonly #gatherer: Gatherer
-  readonly #rescues = new Rescues((entry, write) => this.#edit(shardOf(entry), write))
+  readonly #rescues = new Rescues()
   readonly #listeners = new Set<(news: CatalogNews) => void>()
 
   constructor({ node, table, consumers, limits, store, scheduler, wallMs }: RunningOptions) {
@@ -119,7 +119,9 @@ class RunningCatalog implements Catalog {
     this.#gatherer = gatherer
     const stored = storedDocuments(node)
     const isHeld = (shard: Shard): boolean => gatherer.holds(documentOf(shard))
-    const parts = { node, stored, isHeld, table, values, scheduler, rescues: this.#rescues }
+    const restore = (survivors: readonly Survivor[]): void =>
+      this.#rescues.start(survivors.map((each) => () => this.#edit(shardOf(each), (doc) => restoreEntry(doc, each))))
+    const parts = { node, stored, isHeld, table, values, scheduler, restore }
     this.#documents = new ShardDocuments(parts, (entries, origin) => {
       for (const listener of this.#listeners) listener({ entries, origin })
     })

@@ -16,7 +16,7 @@ import { parseRow, type Row } from './model/rows.ts'
 import { documentOf, type Shard, shardIn, shards } from './model/shards.ts'
 import { entriesOf } from './model/writes.ts'
 import type { RowChange, Table } from './query/table.ts'
-import { type Rescues, survivorsOf } from './rescues.ts'
+import { type Survivor, survivorsOf } from './survivors.ts'
 
 type Origin = 'local' | 'remote'
 
@@ -30,7 +30,8 @@ interface OpenDocument extends ShardDocument {
 interface ShardDocumentsOptions extends Omit<IndexerOptions, 'describe'> {
   /** Returns false for a shard for which other nodes answer. */
   readonly isHeld: (shard: Shard) => boolean
-  readonly rescues: Rescues
+  /** Called for each remote change. */
+  readonly restore: (survivors: readonly Survivor[]) => void
 }
 
 /** Maximum number of shards loaded concurrently. */
@@ -42,7 +43,7 @@ export class ShardDocuments {
   readonly #isHeld: ShardDocumentsOptions['isHeld']
   readonly #table: Table
   readonly #indexer: Indexer
-  readonly #rescues: Rescues
+  readonly #restore: ShardDocumentsOptions['restore']
   readonly #onChange: Listener
   readonly #documents = new Map<Shard, OpenDocument>()
   /** Documents that are not loaded, because they were evicted or the table was filled from their stored index. */
@@ -61,7 +62,7 @@ export class ShardDocuments {
     this.#isHeld = options.isHeld
     this.#table = options.table
     this.#indexer = new Indexer({ ...options, describe: (shard) => this.#describe(shard) })
-    this.#rescues = options.rescues
+    this.#restore = options.restore
     this.#onChange = onChange
   }
 
@@ -257,7 +258,7 @@ export class ShardDocuments {
     const survivors = doc && survivorsOf(doc, this.#table, rows)
     const changed = this.#table.apply(rows)
     this.#indexer.changed(shard)
-    if (survivors) this.#rescues.start(survivors)
+    if (survivors) this.#restore(survivors)
     if (changed.length > 0 && this.#isHeld(shard)) this.#onChange(changed, origin)
   }
 

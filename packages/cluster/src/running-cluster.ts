@@ -20,6 +20,7 @@ import { encodeHeartbeat } from './view/heartbeats.ts'
 import { isNodeField, Nodes } from './view/nodes.ts'
 import { Records, type RecordsOptions, removeRow } from './view/records.ts'
 import { isResourceField, resourceOf } from './view/resources.ts'
+import { Survivors } from './view/survivors.ts'
 import { isVmField, vmOf } from './view/vms.ts'
 
 export interface RunningCluster extends HomeSources {
@@ -32,6 +33,7 @@ export interface RunningCluster extends HomeSources {
   readonly counters: Counters
   readonly credits: Credits
   readonly events: ClusterEvents
+  readonly survivors: Survivors
   readonly wallMs: () => number
   end(): void
 }
@@ -74,6 +76,7 @@ type Views = Omit<RunningCluster, 'node' | 'counters' | 'credits' | 'wallMs' | '
 function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): Views {
   const startedMs = wallMs()
   const events = new ClusterEvents()
+  const survivors = new Survivors(node)
   const homes: Homes = new Homes(() => sources, scheduler)
   const gatherer: Gatherer = new Gatherer(node, {
     documents: homes.documents,
@@ -103,27 +106,36 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
       events.add(`vm ${id}`, () => (hasLeft() ? undefined : { type: 'vm', id, vm: vmOf(sources, id), origin }))
     }
   }
-  const vms = records({
+  const keptWhole: Partial<RecordsOptions> = {
+    lastingField: 'exists',
+    onRemovals: (doc, removals) => survivors.keep(doc, removals),
+  }
+  const vms: Records = records({
     division: homes,
     kind: 'vm',
     isShown: isVmField,
     // These timestamps conflict whenever any other field does, and concurrent additions of a tag agree.
     isContested: (field) => field !== 'updatedAt' && field !== 'createdAt' && tagName(field) === undefined,
     onChange: onVm,
+    lastingField: 'createdAt',
+    onRemovals: (doc, removals) => survivors.keepVms(doc, removals, assignments),
     remove: (map, of) => (homes.regions.size > 0 ? bury(map, of, wallMs()) : removeRow(map, of)),
   })
   const moves = records(homes.moveRows)
-  const assignments = records({
+  const assignments: Records = records({
     division: assignmentShards,
     kind: 'assignment',
     isShown: isAssignmentField,
     isContested: (field) => field === 'node',
+    lastingField: 'after',
+    onRemovals: (_, removals) => survivors.keepAssignments(removals, vms),
     onChange: onVm,
   })
   const nodeRecords = records({
     division: inOneDocument(NODES_DOCUMENT),
     kind: 'node',
     isShown: isNodeField,
+    ...keptWhole,
     onChange(id) {
       homes.mayMove(undefined)
       if (id === undefined) events.reset()
@@ -134,6 +146,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
     division: inOneDocument('resources'),
     kind: 'resource',
     isShown: isResourceField,
+    ...keptWhole,
     onChange(id) {
       if (id === undefined) events.reset()
       else events.add(`resource ${id}`, () => ({ type: 'resource', id, resource: resourceOf(resources, id) }))
@@ -142,7 +155,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   const sources: HomeSources = { vms, moves, assignments, nodeRecords }
   const nodes = new Nodes(sources, { startedMs, digest: () => node.status().replication.digest })
   const allRecords: readonly Records[] = [vms, moves, assignments, nodeRecords, resources]
-  return { ...sources, homes, gatherer, resources, allRecords, nodes, events }
+  return { ...sources, homes, gatherer, resources, allRecords, nodes, events, survivors }
 }
 
 /** Returns all conflicts in a deterministic order. Omits assignment conflicts for VMs that have been removed. */

@@ -38,7 +38,7 @@ describe('virtual machines', () => {
     expect(b.getVm('vm-1')).toMatchObject(vm)
   })
 
-  test('are removed, except for concurrent writes', async () => {
+  test('are removed, but stay whole if they are updated concurrently', async () => {
     const [a, b] = (await testNetwork().several('a', 'b')) as [Cluster, Cluster]
     await a.updateVm('vm-1', { status: 'running', cpuCores: 1 })
     await a.updateVm('vm-2', { status: 'running' })
@@ -49,9 +49,8 @@ describe('virtual machines', () => {
     await b.updateVm('vm-1', { status: 'migrating' })
     b.isolate(false)
     await until(() => b.getVm('vm-2') === undefined && a.getVm('vm-1') !== undefined, 'they met')
+    await expect.poll(() => a.getVm('vm-1')).toMatchObject({ status: 'migrating', cpuCores: 1 })
     await converged([a, b])
-    expect(a.getVm('vm-1')).toMatchObject({ status: 'migrating', metadata: {} })
-    expect(a.getVm('vm-1')).not.toHaveProperty('cpuCores')
     expect(b.getVm('vm-1')).toEqual(a.getVm('vm-1'))
     expect(await code(a.removeVm('vm-2'))).toBe('CLUSTER_VM_UNKNOWN')
   })

@@ -37,10 +37,10 @@ test.each<[string, Write, Write, string[]]>([
   ['additions both stay', add('x', 'env:%3A'), add('x', 'y'), ['env:%3A', 'old', 'x', 'y']],
   ['replacements keep both additions and the removal', put('x'), put('old', 'y'), ['x', 'y']],
   ['an addition wins over a later removal', add('old'), remove('old'), ['old']],
-  ['an addition survives the removal of the machine', add('x'), (b) => b.removeVm('vm'), ['x']],
+  ['an addition keeps a removed machine with its tags', add('x'), (b) => b.removeVm('vm'), ['old', 'x']],
 ])('during a partition, %s', async (_, first, second, tags) => {
   for (const cluster of await merged(first, second)) {
-    expect(cluster.getVm('vm')?.tags).toEqual(tags)
+    await expect.poll(() => cluster.getVm('vm')?.tags).toEqual(tags)
     expect(cluster.conflicts()).toEqual([])
   }
 })

@@ -30,6 +30,11 @@ export function bury(map: OrMap, { field, id }: FieldOf, nowMs: number): void {
   put(map, id, [GONE + field, nowMs, removed.timeMicros, removed.replica])
 }
 
+/** Returns the time of a row's tombstone, which a write has to exceed to survive a move. */
+export function buriedMicros(map: OrMap, { field, id }: FieldOf): number | undefined {
+  return map.writes(fieldKey(GONE + field, id))[0]?.timeMicros
+}
+
 /** Returns the rows of some of the machines, including fields that only later releases know. */
 export function pack(map: OrMap, ids: readonly string[]): { readonly cargo: Cargo; readonly packed: Packed } {
   const fields = new Map(ids.map((id): [string, string[]] => [id, []]))

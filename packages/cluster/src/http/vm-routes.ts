@@ -70,8 +70,7 @@ function addWrites(to: ClusterEndpoints): void {
   addJsonEndpoint(to, 'DELETE /v1/vms/{vm}', {
     operationId: 'removeVm',
     summary: 'Remove a virtual machine and its assignment',
-    description:
-      'If another node updates the virtual machine concurrently, it survives with only the fields of that update.',
+    description: 'If another node updates the virtual machine concurrently, it stays, with all its fields.',
     query,
     returns: done,
     errors: ['CLUSTER_VM_UNKNOWN', ...vmWriteErrors],

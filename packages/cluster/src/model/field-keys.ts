@@ -1,7 +1,7 @@
 /**
  * Records are stored in one flat map, with a last-writer-wins register per field under the key `FIELD:ID`. Records thus
  * merge field by field and use far less memory than with a container each. A record exists as long as it has a field:
- * if one node updates a field while another removes the record, the updated field survives.
+ * if one node updates a field while another removes the record, the record survives (`view/survivors.ts`).
  */
 
 /** Separates the field name from the record id. Field names never contain it. */

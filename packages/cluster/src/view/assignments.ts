@@ -18,6 +18,8 @@ const cleared: FieldWrites = new Map([
   ['node', undefined],
   ['after', undefined],
 ])
+/** Keeps `after`, which only the removal of the machine clears. */
+const ended: FieldWrites = new Map([['node', undefined]])
 const unchanged: FieldWrites = new Map()
 
 /** Returns whether this is a known assignment field. Later releases may write others. */
@@ -37,7 +39,7 @@ export async function assign(
     const [last] = (await vms.writes(id)).get('updatedAt') ?? []
     writes.set(id, new Map(Object.entries({ node, after: last && formatDot(last.dot) })))
   }
-  await assignments.edit([...nodes.keys()], (id) => writes.get(id) ?? cleared, options)
+  await assignments.edit([...nodes.keys()], (id) => writes.get(id) ?? ended, options)
 }
 
 /** Removes the assignments of machines that no longer exist. */

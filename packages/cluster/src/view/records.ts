@@ -29,6 +29,13 @@ export type Row = Readonly<Record<string, JsonValue>>
 /** New values, keyed by field name; undefined removes a field. */
 export type FieldWrites = ReadonlyMap<string, JsonValue | undefined>
 
+/** A record that another node has removed, with the fields that it had until then. */
+export interface Removal {
+  readonly document: string
+  readonly id: string
+  readonly row: Row
+}
+
 export interface RecordsOptions {
   readonly node: Pick<JoineryNode, 'edit'>
   readonly stored: Pick<StoredDocuments, 'read' | 'watch'>
@@ -42,6 +49,13 @@ export interface RecordsOptions {
   /** Called when a record changes. `id` is undefined if any record may have changed. */
   readonly onChange: (id: string | undefined, origin: Origin) => void
   readonly onConflict: (conflict: Conflict) => void
+  /**
+   * The field that a record loses only when it is removed, which tells that from the clearing of other fields. If it is
+   * hidden, the first write of a record adds it.
+   */
+  readonly lastingField?: string
+  /** Called after each remote change. */
+  readonly onRemovals?: (doc: SchemaDoc, removals: readonly Removal[]) => void
   /** Replaces `removeRow`. */
   readonly remove?: typeof removeRow
 }
@@ -180,11 +194,15 @@ export class Records {
 
   #write(doc: Doc, ids: readonly string[], write: (id: string, now: Row | undefined) => FieldWrites): void {
     const map = fieldsOf(doc)
+    const { lastingField, isShown } = this.#options
     for (const id of ids) {
-      for (const [field, value] of write(id, this.get(id))) {
+      const writes = write(id, this.get(id))
+      for (const [field, value] of writes) {
         if (value === undefined) this.#remove(map, { field, id })
         else map.setLww(fieldKey(field, id), value)
       }
+      if (lastingField === undefined || isShown(lastingField) || map.has(fieldKey(lastingField, id))) continue
+      if (writes.values().some((value) => value !== undefined)) map.setLww(fieldKey(lastingField, id), true)
     }
   }
 
@@ -208,7 +226,20 @@ export class Records {
       return
     }
     const { doc, patches, origin } = event
+    const removals = origin === 'remote' ? this.#removalsIn(document, patches) : undefined
     for (const patch of patches) this.#take(document, patch, { doc, origin })
+    if (removals) this.#options.onRemovals?.(doc, removals)
+  }
+
+  /** Call before the rows have taken the patches. */
+  #removalsIn(document: string, patches: readonly Patch[]): Removal[] {
+    const { lastingField, isShown } = this.#options
+    return patches.flatMap(({ type, path: [root, key] }) => {
+      const of = type === 'unset' && root === FIELDS && typeof key === 'string' ? parseFieldKey(key) : undefined
+      if (of === undefined || of.field !== lastingField) return []
+      const row = this.getIn(document, of.id)
+      return row ? { document, id: of.id, row: { ...row, ...(!isShown(of.field) && { [of.field]: true }) } } : []
+    })
   }
 
   /** Reloads a document, retrying while the node is overloaded. The rows are stale until a read succeeds. */

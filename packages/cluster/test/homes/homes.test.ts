@@ -193,3 +193,21 @@ test('the values of a machine that is imported with its node never reach another
   await world.atHome()
   expect(world.host('us2').getVm('new7')).toMatchObject({ tags: ['secret'], region: 'us' })
 })
+
+test('a machine whose update beats its removal stays whole, also through later moves', async () => {
+  const world = await placed()
+  const [eu1, eu2] = [world.host('eu1'), world.host('eu2')]
+  eu2.isolate(true)
+  await world.finish(eu2.updateVm('vm0', { cpuCores: 2 }))
+  await world.finish(eu1.removeVm('vm0'))
+  eu2.isolate(false)
+  await world.pass(60_000)
+  const cluster = gatherCluster(eu1)
+  const whole = { status: 'running', cpuCores: 2, tags: ['old'] }
+  expect(await world.finish(cluster.getVm('vm0'))).toMatchObject({ ...whole, nodeId: 'eu1' })
+  for (const node of ['us1', 'eu1']) {
+    await world.finish(cluster.assignVm('vm0', node))
+    await world.atHome()
+    expect(world.host(node).getVm('vm0')).toMatchObject(whole)
+  }
+})
