@@ -62,7 +62,8 @@ export {
   textPathOf,
   unwrite,
 } from './engine-access.ts'
-export { expire, isExpiry, nextExpiryMs, purgeAll, purgeLimits } from './format-2/purge.ts'
+export { expire, isExpiry, nextExpiryMs, purgeLimits } from './format-2/expiry.ts'
+export { purgeAll } from './format-2/purge.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { fieldTypesOf } from './json-schema/field-types.ts'
 export { unrecorded } from './kernel/container.ts'

@@ -10,6 +10,7 @@ import {
   text,
   tree,
 } from '@joinery/core'
+import { features } from '@joinery/core/geojson'
 import { expect, onTestFinished, test } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
@@ -164,3 +165,26 @@ test.each(['opens it', 'leaves it to the outbox'])(
     await expect.poll(() => pageOf(office)).toEqual(edited)
   },
 )
+
+test('the outbox restores an expired GeoJSON feature without the schema', async () => {
+  const world = await startWorld()
+  const mapSchema = defineSchema({ map: features() })
+  const office = world.writer.open('site', mapSchema)
+  await office.loaded
+  office.change(({ map }) => map.add({ id: 'well', geometry: null, properties: { name: 'Well' } }))
+  await office.saved()
+  await world.call('PUT', 'site/access/user:ann', { role: 'writer' })
+  const device = world.start()
+  const doc = device.open('site', mapSchema)
+  await until(() => doc.root.map.has('well'))
+  await world.disconnect(device)
+  doc.change(({ map }) => map.update('well', { properties: { depth: 9 } }))
+  await doc.durable()
+  await device.close()
+  office.change(({ map }) => map.delete('well'))
+  expect(purgeExpired(office, { ageMsMax: 0 })).toHaveLength(1)
+  await office.saved()
+  world.line.restore()
+  world.start()
+  await expect.poll(() => office.root.map.get('well')?.properties).toEqual({ name: 'Well', depth: 9 })
+})

@@ -6,6 +6,8 @@ import * as $ from '../kernel/members.ts'
 export interface Expiring {
   /** The time of the deletion; 0 if only ids are stored. */
   readonly seconds: number
+  /** The approximate size of the content that the purge writes anew. */
+  readonly rewrittenBytes?: number
 
   /**
    * Drops it. The container must have been touched in this change.

@@ -1,13 +1,14 @@
 /** Finds the fields that hold a standard format, for servers and commands, which have no schema. */
 import type { Doc } from '../document/full-doc.ts'
 import { refuse } from '../errors.ts'
+import { FEATURES_FIELD } from '../format-2/features/entries.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Spec } from '../kernel/spec.ts'
 import { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Features } from './geojson/features.ts'
-import { FEATURES_FIELD, features } from './geojson/spec.ts'
+import { features } from './geojson/spec.ts'
 import { hostedLinkedData, type LinkedData } from './json-ld/linked-data.ts'
 import { FIELD } from './json-ld/stored.ts'
 

@@ -101,8 +101,8 @@ export interface Anchoring {
   copied(text: Container): void
   /** Returns the inverse with its character ids replaced by the current ones. */
   rewrite(container: Container, inverse: Inverse): Inverse
-  /** If `record` is a rich text, returns the map of its formats, and the keys of those that show nowhere. */
-  deadFormats?(record: Container): readonly [formats: Container, keys: readonly string[]] | undefined
+  /** If `record` is a rich text, returns the edits that drop what shows nowhere in it. */
+  deadParts?(record: Container): readonly (readonly [holder: Container, drop: () => void])[]
   /** Translates a map value for another document, in which the characters have different ids or are missing. */
   transfer(transfer: Transfer, value: JsonValue): JsonValue
 }

@@ -8,7 +8,7 @@ import { type Attributes, headOf, isSameHead, type NodeHead, type Wrapper } from
 import { changedHead, mergedHead, type TimedHead, typeInside } from './merge/heads.ts'
 import { isReproducible } from './units.ts'
 
-const AROUND = '/in'
+export const AROUND = '/in'
 const NONE: readonly Container[] = []
 
 /** The key prefix for attributes of the root node. No container id starts with it. */

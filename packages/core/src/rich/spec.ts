@@ -8,7 +8,7 @@ import type { OrMap } from '../types/or-map.ts'
 import type { Struct } from '../types/struct.ts'
 import type { Text } from '../types/text.ts'
 import { anchoring } from './copied-anchors.ts'
-import { deadFormats } from './dead-formats.ts'
+import { deadParts } from './dead-parts.ts'
 import { type RichDocument, RichText, type RichTextOptions } from './rich-text.ts'
 
 const parts = { text: text(), formats: orMap(), containers: orMap() }
@@ -25,7 +25,7 @@ export function richText(options: RichTextOptions = {}): Spec<RichText> {
   }
   const spec: FillingSpec<RichText> & AnchoredSpec = {
     ...stored,
-    anchoring: { ...anchoring, deadFormats },
+    anchoring: { ...anchoring, deadParts },
     handle,
     json: (container) => handle(container).toJSON() as unknown as JsonValue,
     fill: (container, value) => handle(container).set(value as unknown as RichDocument),

@@ -8,6 +8,8 @@ import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
+import { holdsFeatures } from '../format-2/features/entries.ts'
+import { FeatureRescues } from '../format-2/features/rescue.ts'
 import { type Generation, NEVER_REMOVED } from '../format-2/generation.ts'
 import { Generations, hasTombstones } from '../format-2/generations.ts'
 import { nestedUndo } from '../format-2/nested-undo.ts'
@@ -349,14 +351,17 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     if (this[$.place].site.joint && namesRestored(plain)) {
       for (const { key, write } of writesOf(plain)) noteRestoration(this, key, write)
     }
-    if (!this[$.place].site.patches && !this.#observer) {
+    const rescues = holdsFeatures(this) && this.plain.size > 0 && new FeatureRescues(this)
+    if (!this[$.place].site.patches && !this.#observer && !rescues) {
       this.plain.join(input, plain, undefined)
       return
     }
     const shown = new Map<string, number>()
     this.plain.join(input, plain, (key) => {
       if (!shown.has(key)) shown.set(key, this[$.presences].shown(key))
+      if (rescues) rescues.save(key)
     })
+    if (rescues) rescues.plan()
     for (const key of shown.keys()) this.#observer?.changed(key, true)
     for (const [key, was] of shown) this[$.tell](key, was, true)
   }

@@ -217,3 +217,29 @@ test('after `purgeAll`, a snapshot has no deleted record, link or image', () => 
       .match(/secret.?.?|public/g),
   ).toEqual(['public'])
 })
+
+test.each([0, 1, 2])(
+  '`purgeAll` drops the attributes of the deleted container number %i, and of no other',
+  (deleted) => {
+    const { ann } = devices(schema, () => {}, 'changes')
+    const callout = (i: number) => ({
+      type: 'callout',
+      attrs: { title: `title-${i}` },
+      content: [
+        { type: 'blockquote', content: [{ type: 'paragraph', content: [{ type: 'text', text: `${i}`.repeat(9) }] }] },
+      ],
+    })
+    const kept = [0, 1, 2].filter((i) => i !== deleted)
+    ann.change(({ body }) => body.set({ type: 'doc', content: [0, 1, 2].map(callout) }))
+    ann.change(({ body }) => body.set({ type: 'doc', content: kept.map(callout) }))
+    const shown = ann.toJSON()
+    purgeAll(ann)
+    expect(ann.toJSON()).toEqual(shown)
+    expect(
+      Buffer.from(ann.snapshot())
+        .toString()
+        .match(/title-./g)
+        ?.sort(),
+    ).toEqual(kept.map((i) => `title-${i}`))
+  },
+)

@@ -11,6 +11,7 @@ import {
   runImport,
 } from '../../src/formats.ts'
 import { type Feature, parseGeoJson, stringifyGeoJson } from '../../src/geojson.ts'
+import { purge } from '../../src/index.ts'
 import { newActor } from '../../src/system.ts'
 import { feature, line, point } from './support.ts'
 
@@ -137,7 +138,7 @@ it('a file that has lost all exported rows deletes nothing, since it may be one 
 
 it('a feature that one side deleted and the other edited stays as the map has it, with a warning', () => {
   const { doc, map, file, rows, finish } = survey(...[1, 2, 3].map((id) => feature(point(id, id), { a: 0 }, { id })))
-  doc.change(() => [map.delete(1), map.purge(), map.delete(2), map.update(3, { properties: { a: 1 } })])
+  doc.change(() => [map.delete(1), purge(map), map.delete(2), map.update(3, { properties: { a: 1 } })])
   for (const row of rows) Object.assign(row.properties, { district: 'north' })
   file.features.pop()
   const kinds = finish({ isKept: true, replace: true }).warnings.map(({ kind }) => kind)

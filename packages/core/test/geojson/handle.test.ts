@@ -4,7 +4,7 @@ import { getIssues } from '@placemarkio/check-geojson'
 import type { FeatureCollection } from 'geojson'
 import { expect, it } from 'vitest'
 import { features } from '../../src/geojson.ts'
-import { Doc, defineSchema, type JsonValue, orMap, struct } from '../../src/index.ts'
+import { Doc, defineSchema, type JsonValue, orMap, purge, struct } from '../../src/index.ts'
 import { feature, group, line, point, polygon, SQUARE, Surveyor, schema, sharing } from './support.ts'
 
 const stored = struct({ geojson1: orMap() })
@@ -122,7 +122,7 @@ it('purges deleted features and replaced drawings', () => {
   ann.draw(line('0,0 12.345,0'))
   ann.draw(point(1, 1))
   ann.edit((map) => map.delete(map.add(point(12.345, 0))))
-  ann.edit((map) => map.purge())
+  ann.edit((map) => purge(map))
   expect(Buffer.from(ann.doc.snapshot()).includes('12.345')).toBe(false)
   expect([ann.geometry, ann.map.deleted(), ann.map.conflicts()]).toEqual([point(1, 1), [], []])
 })

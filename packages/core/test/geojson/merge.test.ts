@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Geometry } from '../../src/geojson.ts'
+import { purge } from '../../src/index.ts'
 import { feature, group, line, lines, path, point, polygon, SQUARE, type Surveyor, sharing, sync } from './support.ts'
 
 const [HOLE, OTHER_HOLE] = ['1,1 1,2 2,2', '5,5 5,7 6,6']
@@ -127,7 +128,7 @@ describe('conflicts', () => {
     ['nothing for equal drawings', redrawn, redrawn, []],
   ])('lists %s, also after a purge', (_, first, second, losers) => {
     const [ann, ben] = merged(square, first, second)
-    ann.edit((map) => map.purge())
+    ann.edit((map) => purge(map))
     expect(ann.geometry).toEqual(redrawn)
     expect(ann.map.conflicts().map(({ value }) => value)).toEqual(losers)
     ann.edit((map) => map.resolve('f'))

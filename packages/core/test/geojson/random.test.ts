@@ -5,7 +5,7 @@ import { getIssues } from '@placemarkio/check-geojson'
 import { kinks } from '@turf/kinks'
 import { expect, it } from 'vitest'
 import type { Geometry, Position } from '../../src/geojson.ts'
-import { Doc } from '../../src/index.ts'
+import { Doc, purge, purgeExpired } from '../../src/index.ts'
 import { fractionOf, positionsIn, RandomEdits, TYPES } from './random-edits.ts'
 import { Surveyor, schema, sharing, sync } from './support.ts'
 
@@ -121,5 +121,25 @@ it('finds the same self-intersections as Turf', () => {
       .map.problems()
       .map(({ kind }) => kind)
     expect(kinds.includes('self-intersection')).toBe(kinks(geometry).features.length > 0)
+  })
+})
+
+it('keeps an edit that a purge had not seen, as if there had been no purge', { timeout: 1_200_000 }, () => {
+  forSeeds(HISTORIES, (random, edits, first) => {
+    const [ann, ben] = sharing(first)
+    for (let left = random.below(4); left > 0; left -= 1) editRandomly(ann, random, edits)
+    sync(ann, ben)
+    const before = ann.geometry
+    if (random.below(2) === 0) ann.edit(purge)
+    assert.deepEqual(ann.geometry, before)
+    editRandomly(ben, random, edits)
+    const late = ben.geometry
+    if (random.below(2) === 0 && outline(late) !== outline(before)) {
+      ann.edit((map) => map.delete('f'))
+      purgeExpired(ann.doc, { ageMsMax: 0 })
+    }
+    ben.pull(ann)
+    sync(ann, ben)
+    assert.deepEqual([ann.geometry, ann.map.conflicts()], [late, []])
   })
 })

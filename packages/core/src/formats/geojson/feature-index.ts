@@ -1,12 +1,14 @@
 /** Caches the features of a map. After a change, only the features whose entries changed are read again. */
+
+import { Entries, splitKey } from '../../format-2/features/entries.ts'
+import { revertDeletion } from '../../format-2/features/purges.ts'
+import type { Inverse } from '../../kernel/container.ts'
 import type { KeyObserver } from '../../types/keyed-values.ts'
 import type { OrMap } from '../../types/or-map.ts'
-import { Entries } from './entries.ts'
 import { featureKeys, Row } from './row.ts'
 import { StoredFeature } from './stored-feature.ts'
 import type { FeatureRef } from './types.ts'
 
-const FEATURE_KEY = /^[0-9a-z]*/
 const SHAPE_TOMBSTONE = /^[0-9a-z]+\/.*-$/
 
 const byRank = (a: Row, b: Row): number => a.rank - b.rank || (a.key < b.key ? -1 : 1)
@@ -40,6 +42,10 @@ export class FeatureIndex implements KeyObserver {
 
   mergesWrites(key: string): boolean {
     return SHAPE_TOMBSTONE.test(key)
+  }
+
+  revert(inverse: Inverse): void {
+    revertDeletion(inverse, (key) => this.entries(key))
   }
 
   cleared(): void {
@@ -123,9 +129,9 @@ export class FeatureIndex implements KeyObserver {
       this.#paths.clear()
     }
     for (const mapKey of this.#changed ?? this.#map.keys()) {
-      const key = FEATURE_KEY.exec(mapKey)?.[0] ?? ''
-      if (key !== '') setMember(this.#stale, key, mapKey.slice(key.length), true)
-      if (key !== mapKey) setMember(this.#paths, key, mapKey.slice(key.length), this.#map.has(mapKey))
+      const [key, path] = splitKey(mapKey)
+      if (key !== '') setMember(this.#stale, key, path, true)
+      if (key !== mapKey) setMember(this.#paths, key, path, this.#map.has(mapKey))
     }
     this.#changed = new Set()
   }

@@ -1,12 +1,12 @@
 /** The handle of a `features()` field. */
 import { refuse } from '../../errors.ts'
+import { nameFor } from '../../format-2/features/entries.ts'
 import { Handle } from '../../kernel/handle.ts'
 import * as $ from '../../kernel/members.ts'
 import { takenIds } from '../../types/new-ids.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { checkFeature, checkPosition, isGeometry, isPosition, objectAt } from './check.ts'
 import { isSameConflict } from './conflicts.ts'
-import { nameFor } from './entries.ts'
 import { FeatureIndex } from './feature-index.ts'
 import { boxesOf, touching } from './geometry/boxes.ts'
 import { problemsOf } from './geometry/problems.ts'
@@ -51,6 +51,11 @@ export class Features<P = Properties> extends Handle {
     this.#map = map
     this.#index = FeatureIndex.of(map)
     this.#newId = takenIds(map)
+  }
+
+  /** For `purge`. @internal */
+  get [$.parts](): readonly [OrMap] {
+    return [this.#map]
   }
 
   /** For the import of editable exports. @internal */
@@ -185,12 +190,6 @@ export class Features<P = Properties> extends Handle {
     const row = this.#only(ref, true)
     if (row) restoreFeature(this.#index.entries(row.key))
     return row !== undefined
-  }
-
-  /** Frees the space of deleted features and replaced drawings. Edits of them that have yet to arrive are lost. */
-  purge(): void {
-    const index = this.#index
-    for (const row of [...index.deleted, ...index.visible]) if (index.isEdited(row.key)) index.stored(row).purge()
   }
 
   /** Returns a feature, or undefined if it is deleted or unknown. For a repeated id, returns the first. */

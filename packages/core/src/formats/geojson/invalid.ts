@@ -1,6 +1,6 @@
 /** Errors for invalid GeoJSON. Each begins with the place, such as `features[3].geometry`. */
 import { isObject } from '../../codec/json-shapes.ts'
-import { CoreError, refuse } from '../../errors.ts'
+import { refuse } from '../../errors.ts'
 
 export function invalid(place: string, reason: string): never {
   return refuse(
@@ -20,14 +20,4 @@ function describe(value: unknown, isNested = false): string {
   }
   if (Object(value) === value) return isObject(value) ? 'an object' : 'a class instance'
   return value === undefined ? 'nothing' : String(value)
-}
-
-/** Returns undefined if `read` finds invalid data. Any writer can store anything, and reading must not throw. */
-export function ifValid<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch (error) {
-    if (error instanceof CoreError || error instanceof SyntaxError) return undefined
-    throw error
-  }
 }

@@ -1,21 +1,21 @@
 import type { JsonValue } from '../../codec/json.ts'
 import { orMap, struct } from '../../document/schema.ts'
+import { FEATURES_FIELD } from '../../format-2/features/entries.ts'
 import type { Described } from '../../json-schema/keywords.ts'
 import type { Container } from '../../kernel/container.ts'
 import type { FillingSpec, Spec } from '../../kernel/spec.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import type { Struct } from '../../types/struct.ts'
 import { Features } from './features.ts'
+import { enableFeaturePurges } from './overwritten.ts'
 import type { Properties } from './types.ts'
-
-/** The only field of the stored struct. Hosts, which have no schema, recognise a map and its format by this name. */
-export const FEATURES_FIELD = 'geojson1'
 
 /**
  * A GeoJSON FeatureCollection whose features, properties and vertices merge: `defineSchema({ map: features() })`.
  * @typeParam P the type of the properties.
  */
 export function features<P = Properties>(): Spec<Features<P>> {
+  enableFeaturePurges()
   const entries = orMap()
   const handle = (container: Container): Features<P> =>
     new Features((container as Struct).field(FEATURES_FIELD, entries) as OrMap)

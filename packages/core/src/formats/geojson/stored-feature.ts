@@ -1,15 +1,17 @@
-/** One feature: the immutable content with which it was created, and the edits since then. */
+/** One feature: the content with which it was created, and the edits since then. */
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray } from '../../codec/json-shapes.ts'
+import { type Entries, FIRST, PURGED } from '../../format-2/features/entries.ts'
+import { noteDeleted, noteShown } from '../../format-2/features/purges.ts'
+import type { Expiring } from '../../format-2/hidden.ts'
 import { checkFeature, objectAt } from './check.ts'
 import { type Choice, hiddenDrawings, hiddenWrites } from './conflicts.ts'
-import type { Entries } from './entries.ts'
-import { Drawings, drawingOf } from './geometry/drawings.ts'
+import { Drawings } from './geometry/drawings.ts'
 import type { Track } from './geometry/track.ts'
 import type { VertexEdit } from './geometry/vertex-edits.ts'
 import { MEMBER, membersOf, PROPERTY, readMembers, withBounds, writeMembers } from './members.ts'
-import type { Feature, Properties } from './types.ts'
+import type { Feature, Geometry, Properties } from './types.ts'
 
 /** Returns what is stored of a new feature. */
 export function contentOf(feature: Feature): JsonValue {
@@ -18,6 +20,7 @@ export function contentOf(feature: Feature): JsonValue {
 
 export function createFeature(entries: Entries, text: string, rank: number): void {
   entries.addContent('', text, rank)
+  noteShown(entries)
   entries.withdrawOnUndo('')
 }
 
@@ -25,9 +28,12 @@ export function createFeature(entries: Entries, text: string, rank: number): voi
 export function deleteFeature(entries: Entries): void {
   entries.remove('!')
   entries.set('-', true)
+  noteDeleted(entries)
 }
 
 export function restoreFeature(entries: Entries): void {
+  noteShown(entries)
+  entries.remove(PURGED)
   entries.removeTombstones('')
   entries.markEdited()
 }
@@ -36,6 +42,7 @@ export function restoreFeature(entries: Entries): void {
 export class StoredFeature {
   readonly rank: number
   readonly #entries: Entries
+  readonly #content: readonly [members: Properties, properties: Properties | null, geometry: Geometry | null]
   readonly #members: Properties
   readonly #properties: Properties | null
   readonly #drawings: Drawings
@@ -55,13 +62,14 @@ export class StoredFeature {
     const isNull = entries.get('?') ?? original.properties === null
     this.rank = typeof rank === 'number' ? rank : 0
     this.#entries = entries
+    this.#content = [members, original.properties, original.geometry]
     this.#members = readMembers(entries, MEMBER, members)
     this.#properties = isNull && Object.keys(properties).length === 0 ? null : properties
     this.#drawings = new Drawings(entries, original.geometry)
   }
 
   get isDeleted(): boolean {
-    return this.#entries.tombstones('').length > 0 && !this.#entries.has('!')
+    return this.#entries.isDeleted
   }
 
   toJSON(): Feature {
@@ -104,12 +112,27 @@ export class StoredFeature {
     }
   }
 
-  /** Removes the feature if it is deleted, and otherwise its dismissed drawings. */
-  purge(): void {
-    const entries = this.#entries
-    const { isDeleted } = this
-    const dismissed = new Set<string | undefined>(this.#drawings.replaced())
-    for (const path of this.#drawings.rivals()) dismissed.delete(path)
-    for (const path of ['', ...entries.paths]) if (isDeleted || dismissed.has(drawingOf(path))) entries.remove(path)
+  /** Returns the purge of the geometry and the original values that edits have replaced, if there are any. */
+  overwritten(): Expiring | undefined {
+    const outdated = this.#drawings.outdated()
+    const [members, properties, geometry] = this.#content
+    const content = [
+      withEdits(members, this.#members),
+      properties && withEdits(properties, this.#properties ?? {}),
+      outdated.includes(FIRST) ? null : geometry,
+    ]
+    const isStale = !isSameJson(content, this.#content)
+    if (!isStale && outdated.length === 0) return undefined
+    const purge = (): void => {
+      if (outdated.length > 0) this.#drawings.purge(outdated)
+      if (isStale) this.#entries.replaceContent(JSON.stringify(content))
+    }
+    return { seconds: 0, rewrittenBytes: JSON.stringify(this).length, purge }
   }
+}
+
+/** Gives the original members their present values. Members that were added later stay edits. */
+function withEdits(original: Properties, present: Properties): Properties {
+  const kept = Object.keys(original).filter((name) => Object.hasOwn(present, name))
+  return Object.fromEntries(kept.map((name) => [name, present[name] as JsonValue]))
 }

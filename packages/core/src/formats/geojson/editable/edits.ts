@@ -1,11 +1,11 @@
 /** Plans the writes for an editable export: only what its editor has changed, to the features that its keys name. */
 import { isSameJson } from '../../../codec/difference.ts'
 import type { JsonValue } from '../../../codec/json.ts'
+import { hashOf } from '../../../format-2/features/entries.ts'
 import { pushTo } from '../../../lists.ts'
 import { editorOf } from '../../fingerprints.ts'
 import { shown, type Warning } from '../../warnings.ts'
 import { checkFeature } from '../check.ts'
-import { hashOf } from '../entries.ts'
 import type { FeatureIndex } from '../feature-index.ts'
 import { creator, remove, rewrite, rewriteMembers, type Write } from '../import.ts'
 import { MEMBER, membersOf, PROPERTY, readMembers } from '../members.ts'

@@ -1,7 +1,7 @@
 /** A feature's geometry is one of its drawings. Replaced ones stay, so that concurrent edits of them are not lost. */
 import { refuse } from '../../../errors.ts'
+import { digestOf, drawingOf, type Entries, FIRST, nameFor, PURGED } from '../../../format-2/features/entries.ts'
 import { checkGeometry } from '../check.ts'
-import { digestOf, type Entries, nameFor } from '../entries.ts'
 import type { Geometry, VertexPath } from '../types.ts'
 import { isEditOf } from './align.ts'
 import { inForm } from './forms.ts'
@@ -12,12 +12,8 @@ import { Track } from './track.ts'
 import { alignmentFor, type VertexEdit, writeVertexEdit } from './vertex-edits.ts'
 import { ID_LENGTH, writeShape } from './write.ts'
 
-/** The path of the drawing with which the feature was created. */
-const FIRST = '/'
-const DRAWING = /^\/[0-9a-z]*/
-
-/** Returns the drawing to which an entry belongs, if any. */
-export const drawingOf = (path: string): string | undefined => DRAWING.exec(path)?.[0]
+/** Matches the entries of a drawing that hide nothing: its content, its runs, its form and its dismissals. */
+const ADDITION = /^\/[0-9a-z]*(\*|-|~\w+|(#\d+)?|(\/\w+)*\+[0-9a-z]+(#\d+)?)$/
 
 export class Drawings {
   /** The path of the drawing that shows. */
@@ -28,7 +24,8 @@ export class Drawings {
 
   constructor(entries: Entries, first: Geometry | null) {
     this.#entries = entries
-    this.#first = first
+    // A first drawing that has returned after a purge has content of its own.
+    this.#first = entries.content(FIRST, (value) => checkGeometry(value)) ?? first
     const chosen = entries.get('@')
     this.current = typeof chosen === 'string' && entries.has(chosen) && drawingOf(chosen) === chosen ? chosen : FIRST
   }
@@ -84,12 +81,41 @@ export class Drawings {
   }
 
   #redraw(geometry: Geometry | null): void {
+    const path = this.#add(geometry)
+    this.#entries.withdrawOnUndo(path, () => digestOf(geometry))
+    this.choose(path)
+  }
+
+  #add(geometry: Geometry | null): string {
     const entries = this.#entries
     const text = JSON.stringify(geometry)
-    const path = `/${nameFor(this.current + text, (name) => !entries.has(`/${name}`), ID_LENGTH)}`
+    const isFree = (name: string): boolean => !entries.has(`/${name}`) && !entries.has(`/${name}${PURGED}`)
+    const path = `/${nameFor(this.current + text, isFree, ID_LENGTH)}`
     entries.addContent(path, text)
-    entries.withdrawOnUndo(path, () => digestOf(geometry))
-    this.choose(path)
+    return path
+  }
+
+  /**
+   * Returns the drawings that a purge drops: the dismissed ones and the current one, or none if nothing in them is
+   * hidden. Undo must not choose a dropped drawing, so the current one is never kept without the others.
+   */
+  outdated(): string[] {
+    const rivals = this.rivals()
+    const dismissed = this.#hidden().filter((path) => !rivals.includes(path))
+    const isEdited = this.#entries.paths.some((path) => drawingOf(path) === this.current && !ADDITION.test(path))
+    return dismissed.length > 0 || isEdited ? [this.current, ...dismissed] : []
+  }
+
+  /** Replaces the result of `outdated` with a copy of the geometry that shows. */
+  purge(outdated: readonly string[]): void {
+    const entries = this.#entries
+    const geometry = this.geometry()
+    const copy = this.#add(geometry)
+    // The copy gives way to a concurrent drawing, and is then no conflict.
+    entries.set(`${copy}-`, digestOf(geometry))
+    entries.setYielding('@', copy)
+    for (const path of entries.paths) if (outdated.includes(drawingOf(path) ?? '')) entries.remove(path)
+    for (const path of outdated) entries.set(path + PURGED, path === this.current && copy)
   }
 
   choose(path: string): void {
@@ -102,15 +128,16 @@ export class Drawings {
     this.#entries.set(`${path}-`, digestOf(this.#drawn(path)))
   }
 
-  /** Returns the paths of the drawings that do not show, except the first. */
-  replaced(): string[] {
-    return this.#entries.paths.filter((path) => path !== this.current && path !== FIRST && drawingOf(path) === path)
+  /** Returns the paths of the drawings that do not show. */
+  #hidden(): string[] {
+    const later = this.#entries.paths.filter((path) => path !== FIRST && drawingOf(path) === path)
+    const all = this.#entries.has(FIRST + PURGED) ? later : [FIRST, ...later]
+    return all.filter((path) => path !== this.current)
   }
 
   /** Returns the paths of the hidden drawings that nobody has dismissed in their present state. */
   rivals(): string[] {
-    const hidden = this.current === FIRST ? this.replaced() : [FIRST, ...this.replaced()]
-    return hidden.filter((path) => !this.#entries.tombstones(path).includes(digestOf(this.#drawn(path))))
+    return this.#hidden().filter((path) => !this.#entries.tombstones(path).includes(digestOf(this.#drawn(path))))
   }
 }
 
