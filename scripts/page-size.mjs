@@ -1,28 +1,31 @@
 /** Checks what pages weigh, minified and gzipped, when they are built from the packed package. */
 import { weigh } from '../bench/lib/weigh.mjs'
-import { weighPage } from './size/bundlers.mjs'
+import { weighPage, weighWithoutMigrations } from './size/bundlers.mjs'
 import { withPackedProject } from './size/packed.mjs'
 import { encryptedPages, pages } from './size/pages.mjs'
 import { report } from './size/report.mjs'
 
 /** `all` includes the code that migrates stored data, which loads only if a browser has such data. */
 const budgets = [
-  { page: 'text', bundler: 'esbuild', first: 111_500, all: 116_000 },
-  { page: 'text', bundler: 'Vite', first: 109_500, all: 114_000 },
-  { page: 'text', bundler: 'webpack', first: 110_500, all: 114_500 },
-  { page: 'a list of records', bundler: 'esbuild', first: 119_500, all: 124_000 },
+  { page: 'text', bundler: 'esbuild', first: 105_400, all: 110_000 },
+  { page: 'text', bundler: 'Vite', first: 102_500, all: 106_900 },
+  { page: 'text', bundler: 'webpack', first: 104_300, all: 108_700 },
+  { page: 'a list of records', bundler: 'esbuild', first: 115_800, all: 120_400 },
 ]
+
+/** The text page with the templates' bundler, less what the split into chunks adds to its first load. */
+const TEXT_LIMIT_BYTES = 100_000
 
 /** What encryption adds to the first load. */
 const encryptionBudgets = [
-  { page: 'text', bundler: 'esbuild', added: 70_000 },
-  { page: 'text', bundler: 'Vite', added: 70_000 },
-  { page: 'a map of records', bundler: 'esbuild', added: 70_000 },
-  { page: 'a map of records', bundler: 'Vite', added: 70_000 },
+  { page: 'text', bundler: 'esbuild', added: 69_000 },
+  { page: 'text', bundler: 'Vite', added: 65_800 },
+  { page: 'a map of records', bundler: 'esbuild', added: 58_500 },
+  { page: 'a map of records', bundler: 'Vite', added: 56_300 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 153_000
+const TYPICAL_LIMIT_BYTES = 150_100
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
@@ -34,6 +37,7 @@ await withPackedProject(async (home) => {
     report(`${page} (${bundler}), first load`, first, weight.first)
     report(`${page} (${bundler}), all files`, all, weight.all)
   }
+  report('text (Vite), one file without migrations', TEXT_LIMIT_BYTES, await weighWithoutMigrations(pages.text, home))
   for (const { page, bundler, added } of encryptionBudgets) {
     const plain = await weighPage(encryptedPages[page].plain, bundler, home)
     const encrypted = await weighPage(encryptedPages[page].encrypted, bundler, home)

@@ -16,26 +16,19 @@ const OURS = fileURLToPath(new URL('../../lib', import.meta.url))
 const versionOf = (name) =>
   JSON.parse(readFileSync(new URL(`../node_modules/${name}/package.json`, import.meta.url), 'utf8')).version
 
-const ours = (types, client) => `
+const ours = (types) => `
   export { defineSchema, ${types} } from '${OURS}/core/dist/index.js'
-  ${client}`
-const CLIENT = `export { createClient } from '${OURS}/client/dist/index.js'`
-const STORAGE = `export { browserStorage } from '${OURS}/client/dist/browser.js'`
+  export { createClient } from '${OURS}/client/dist/index.js'`
 const ALL_TYPES = 'list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister'
 
 /** What brings what: `has` says what a page can do with it. */
 const bundles = [
   {
     subject: 'joinery',
-    has: 'sets, maps, lists, registers and counters; offline, saved(), refused edits, presence, undo; no storage',
-    source: ours('list, lww, orMap, orSet, pnCounter, struct', CLIENT),
+    has: 'sets, maps, lists, registers and counters; IndexedDB shared by all tabs, saved(), refused edits, presence, undo',
+    source: ours('list, lww, orMap, orSet, pnCounter, struct'),
   },
-  { subject: 'joinery', has: 'the same with text', source: ours(ALL_TYPES, CLIENT) },
-  {
-    subject: 'joinery',
-    has: 'the same with IndexedDB, shared by all tabs',
-    source: ours(ALL_TYPES, `${CLIENT}\n${STORAGE}`),
-  },
+  { subject: 'joinery', has: 'the same with text', source: ours(ALL_TYPES) },
   {
     subject: `yjs ${versionOf('yjs')}`,
     has: 'y-websocket, y-indexeddb, undo; a connection per document and tab',

@@ -35,14 +35,14 @@ async function esbuild(folder) {
   return outputFiles.map(({ path, contents }) => ({ code: contents, isFirst: first.has(relative(folder, path)) }))
 }
 
-/** @param {string} folder @returns {Promise<Chunk[]>} */
-async function vite(folder) {
+/** @param {string} folder @param {RegExp[]} external @returns {Promise<Chunk[]>} */
+async function vite(folder, external = []) {
   const { build } = await import('vite')
   const { output } = await build({
     root: folder,
     configFile: false,
     logLevel: 'error',
-    build: { write: false, rolldownOptions: { input: join(folder, ENTRY) } },
+    build: { write: false, rolldownOptions: { input: join(folder, ENTRY), external } },
   })
   const entry = output.find(({ isEntry }) => isEntry).fileName
   const first = reachedFrom(entry, (name) => output.find(({ fileName }) => fileName === name).imports)
@@ -66,12 +66,20 @@ export const bundlers = { esbuild, Vite: vite, webpack }
  * Bytes of the first load, and of all files. Each file is compressed by itself, as by a web server.
  * @param {string} source @param {keyof typeof bundlers} bundler @param {string} home where packages are resolved
  */
-export async function weighPage(source, bundler, home) {
+export const weighPage = (source, bundler, home) => weigh(source, bundlers[bundler], home)
+
+/** Bytes with Vite, without the code that migrates stored data. @param {string} source @param {string} home */
+export async function weighWithoutMigrations(source, home) {
+  return (await weigh(source, (folder) => vite(folder, [/\/migrations\/import-earlier\.js$/]), home)).all
+}
+
+/** @param {string} source @param {(folder: string) => Promise<Chunk[]>} bundle @param {string} home */
+async function weigh(source, bundle, home) {
   const folder = mkdtempSync(join(home, 'page-'))
   try {
     writeFileSync(join(folder, ENTRY), source)
     const weight = { first: 0, all: 0 }
-    for (const { code, isFirst } of await bundlers[bundler](folder)) {
+    for (const { code, isFirst } of await bundle(folder)) {
       const { length } = gzipSync(code, { level: 9 })
       weight.all += length
       if (isFirst) weight.first += length
