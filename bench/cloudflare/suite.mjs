@@ -19,7 +19,7 @@ const whole = (worker) => `export * from '${worker}'; export { default } from '$
 const JOINERY = whole('./joinery.mjs')
 /** Parts that are stubbed one after the other, to show what the bundle consists of. */
 const PARTS = {
-  libraries: '^(zod|hono|jose|lossless-json)',
+  libraries: '^(zod|hono|jose)',
   'JSON-LD': '/json-ld/',
   administration: '/cloudflare/admin/',
   features: '/server/dist/features/',

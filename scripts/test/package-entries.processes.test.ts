@@ -155,7 +155,7 @@ test('a Worker needs only portable dependencies', async () => {
   expect(reached.filter((path) => path.includes('/dist/console/'))).toEqual([])
 
   const { inputs, imports } = Object.values(metafile.outputs)[0]!
-  expect(packagesOf(Object.keys(inputs))).toEqual(['hono', 'joinery', 'jose', 'lossless-json', 'zod'])
+  expect(packagesOf(Object.keys(inputs))).toEqual(['hono', 'joinery', 'jose', 'zod'])
   expect(imports.filter(({ path }) => /^node:(fs|http|os|v8|worker_threads|child_process)/.test(path))).toEqual([])
 })
 

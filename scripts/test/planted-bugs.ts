@@ -11,7 +11,7 @@ const client = 'packages/client/src'
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   'edit-ends-with-its-page': {
     file: `${client}/browser/local-write-ahead.ts`,
-    find: 'texts.setItem(key, toBase64(change))',
+    find: 'texts.setItem(key, change.toBase64())',
     replace: '',
   },
   'late-edit-follows-a-purge': {

@@ -1,12 +1,11 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { fromBase64, toBase64 } from '../src/base64.ts'
+import { fromBase64 } from '../src/base64.ts'
 
-test('is what other programs read and write', async () => {
+test('reads what other programs write', async () => {
   await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       const text = Buffer.from(bytes).toString('base64')
-      expect(toBase64(bytes)).toBe(text)
       expect(fromBase64(text)).toEqual(bytes)
       expect(fromBase64(text.replaceAll('=', ''))).toEqual(bytes)
     }),

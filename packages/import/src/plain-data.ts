@@ -1,5 +1,4 @@
 /** Converts JavaScript data to JSON, and records each value that changes its form. */
-import { toBase64 } from '@joinery/core/base64'
 import { isWellFormed } from '@joinery/core/internal'
 import { type Location, listOf, mapOf, plain, type Value } from './value.ts'
 
@@ -15,7 +14,7 @@ export function fromData(data: unknown, location: Location): Value {
   if (typeof data === 'string') return plain(wellFormed(data, location))
   if (Number.isFinite(data)) return plain(data as number)
   if (typeof data === 'bigint') return converted(`${data}`, 'a bigint becomes a decimal string')
-  if (data instanceof Uint8Array) return converted(toBase64(data), 'bytes become a base64 string')
+  if (data instanceof Uint8Array) return converted(data.toBase64(), 'bytes become a base64 string')
   if (data instanceof Date) return converted(data.toJSON(), 'a date becomes an ISO 8601 string')
   if (typeof data !== 'object') return converted(null, `${data} becomes null`)
   if (Array.isArray(data)) return fromArray(data, location)

@@ -1,13 +1,13 @@
 /** A cursor identifies the last entry of a page, not an offset, so concurrent changes do not shift the next page. */
 import { decodeUtf8, encodeUtf8 } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import { fnv1a } from '@joinery/core/internal'
 import type { EntryPlace } from './entry.ts'
 import { QueryError } from './errors.ts'
 
 /** Encodes a sort position as a cursor that is valid only for `request`. */
 export function writeCursor({ key, id }: EntryPlace, request: string): string {
-  return toBase64(encodeUtf8(JSON.stringify([markOf(request), key, id])))
+  return encodeUtf8(JSON.stringify([markOf(request), key, id])).toBase64()
 }
 
 /** Throws `QUERY_CURSOR_INVALID`. */

@@ -4,7 +4,6 @@
  */
 import type { JsonValue } from '@joinery/core'
 import { isExactNumber } from '@joinery/core/exact-number'
-import { parse } from 'lossless-json'
 
 /** Property names and array indices, starting at the root. */
 export type JsonPath = readonly PropertyKey[]
@@ -47,7 +46,7 @@ export type MayBeRounded = (path: JsonPath) => boolean
 /** Parses JSON. Throws `SyntaxError` for invalid JSON, or `InexactNumberError` if an integer would be rounded. */
 export function parseExactJson(text: string, mayBeRounded: MayBeRounded = () => false): JsonValue {
   const value = JSON.parse(text) as JsonValue
-  // The lossless parser is many times slower, so use it only if the text may contain an inexact integer.
+  // A reviver is many times slower, so use one only if the text may contain an inexact integer.
   if (seemsInexact(text)) checkNumbers(withDigits(text), [], mayBeRounded)
   return value
 }
@@ -55,25 +54,6 @@ export function parseExactJson(text: string, mayBeRounded: MayBeRounded = () => 
 function seemsInexact(text: string): boolean {
   for (const [digits] of text.matchAll(longNumbers)) if (!isExactNumber(digits)) return true
   return false
-}
-
-export interface JsonFault {
-  readonly what: string
-  /** The offset of the error in the JSON string. */
-  readonly at: number
-}
-
-/** Returns the position and reason of a JSON syntax error. `JSON.parse` often reports no position. */
-export function jsonFault(text: string): JsonFault {
-  try {
-    withDigits(text)
-    return { what: 'invalid JSON', at: 0 }
-  } catch (error) {
-    if (error instanceof RangeError) return { what: 'the value is nested too deeply', at: 0 }
-    const { message } = error as Error
-    const [, what = message, at = 0] = /^(.*) at position (\d+)$/s.exec(message) ?? []
-    return { what, at: Number(at) }
-  }
 }
 
 /** The digits of an integer that a double would round. */
@@ -86,9 +66,9 @@ class Inexact {
 }
 
 function withDigits(text: string): unknown {
-  return parse(text, null, {
-    parseNumber: (digits) => (isExactNumber(digits) ? 0 : new Inexact(digits)),
-    onDuplicateKey: ({ newValue }) => newValue,
+  return JSON.parse(text, (_, value: unknown, context?: { readonly source?: string }) => {
+    const digits = typeof value === 'number' ? context?.source : undefined
+    return digits === undefined || isExactNumber(digits) ? value : new Inexact(digits)
   })
 }
 

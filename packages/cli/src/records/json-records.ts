@@ -1,7 +1,8 @@
 /** Reads records in JSON: one per line, an array, or a sequence of objects that span several lines. */
 import type { JsonValue } from '@joinery/core'
 import { isObject } from '@joinery/core/internal'
-import { InexactNumberError, jsonFault, parseExactJson } from '@joinery/sync/exact-json'
+import { InexactNumberError, parseExactJson } from '@joinery/sync/exact-json'
+import { jsonFault } from './json-fault.ts'
 import { type Fields, type FileRecord, type RecordShape, refuseLine } from './record.ts'
 
 /** The start and end offsets of a JSON value in the input. */

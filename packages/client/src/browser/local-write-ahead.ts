@@ -1,6 +1,6 @@
 /** A write-ahead log in `localStorage`, so that edits survive even if the page closes before they are stored. */
 import { type ActorId, type ChangeHeader, openChange } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import { nameOf } from '../local/pending-changes.ts'
 import type { WriteAhead } from '../local/storage-provider.ts'
 import { restoreDeviceIds } from './device-id.ts'
@@ -68,7 +68,7 @@ function keep(texts: Storage, key: string, change: Uint8Array): boolean {
   try {
     // Keep the device id stored too: the server accepts a change only from the device that made it.
     restoreDeviceIds()
-    texts.setItem(key, toBase64(change))
+    texts.setItem(key, change.toBase64())
     return true
   } catch {
     // Skip the change if `localStorage` is full: it will be written to the main storage shortly.

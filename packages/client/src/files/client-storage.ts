@@ -1,5 +1,5 @@
 /** Keeps unsent files in the client's own storage, where there is no IndexedDB. Other files are cached in memory. */
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import type { Store } from '@joinery/sync'
 import type { ClientContext } from '../document/context.ts'
 import { usableStorage } from '../local/storage-error.ts'
@@ -95,7 +95,7 @@ async function write(store: Store, kept: KeptFile, content: Blob | undefined): P
         await content.slice(first * PIECE_BYTES, (first + PIECES_AT_ONCE) * PIECE_BYTES).arrayBuffer(),
       )
       const writes = Array.from({ length: Math.ceil(bytes.length / PIECE_BYTES) }, (_, i) =>
-        store.setValue(pieceName(kept, first + i), toBase64(bytes.subarray(i * PIECE_BYTES, (i + 1) * PIECE_BYTES))),
+        store.setValue(pieceName(kept, first + i), bytes.subarray(i * PIECE_BYTES, (i + 1) * PIECE_BYTES).toBase64()),
       )
       // A failed write is cleaned up only once the others have ended.
       for (const outcome of await Promise.allSettled(writes)) if (outcome.status === 'rejected') throw outcome.reason

@@ -1,6 +1,5 @@
 /** Makes own edits again in a document that lacks changes on which they depend. */
 import type { FieldSpecs, Patch } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
 import { anchoringIn, type BareDoc } from '@joinery/core/internal'
 import { concurrentTools } from '@joinery/core/internal/repeat-concurrent'
 import { sameMeaning } from '@joinery/core/internal/repeat-guard'
@@ -56,6 +55,6 @@ function describe(edit: LocalChange, patches: readonly Patch[]): StashedEdit {
     message: "depends on another device's change that the server has not stored",
     madeAtMs: Math.floor(edit.timeMicros / 1000),
     patches,
-    change: toBase64(edit.bytes),
+    change: edit.bytes.toBase64(),
   }
 }

@@ -1,6 +1,5 @@
 /** Describes refused edits: their patches for display, and their bytes for export. */
 import { type FieldSpecs, openChange } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
 import type { BareDoc } from '@joinery/core/internal'
 import type { RefusalCode } from '@joinery/sync'
 import { editIdOf, type LocalChange } from '../local/pending-changes.ts'
@@ -27,6 +26,6 @@ export function describeEdits<S extends FieldSpecs>(
     const patches = apply(edit.bytes) ?? []
     const { code, message } = i === 0 ? reason : { code: 'behind' as const, message: 'depends on a refused edit' }
     const madeAtMs = Math.floor(openChange(edit.bytes).header.timeMicros / 1000)
-    return { id: editIdOf(edit), code, message, madeAtMs, patches, change: toBase64(edit.bytes) }
+    return { id: editIdOf(edit), code, message, madeAtMs, patches, change: edit.bytes.toBase64() }
   })
 }

@@ -1,6 +1,5 @@
 /** Tracks refused edits: stashed ones, which were removed from the document, and those awaiting a decision. */
 import type { FieldSpecs, JsonValue } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
 import { refusedError } from '../common/refused-error.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { countEdits, splitSeed } from '../local/pending-changes.ts'
@@ -77,7 +76,7 @@ export class StashedEdits<S extends FieldSpecs> {
       madeAtMs: storedAtMs ?? Math.floor(state.actor.clock.wallMicros() / 1000),
       patches: [],
       value: state.doc.toJSON() as JsonValue,
-      change: whole && !more ? toBase64(whole) : '',
+      change: whole && !more ? whole.toBase64() : '',
     }
     this.#add([copy])
     this.#copy.waiters.rejectStashed(refusedError(copy))

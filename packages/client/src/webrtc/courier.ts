@@ -1,6 +1,6 @@
 /** Signs this device's changes to one document, and delivers those of other pages to the server. */
 import { type ChangeRecord, decodeUtf8, encodeUtf8 } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import {
   type DeliveryMessage,
   type DeliveryOutcome,
@@ -44,7 +44,7 @@ export class SigningCourier implements Courier {
   sign(changes: readonly ChangeRecord[]): SignatureList | undefined {
     if (this.#key === undefined) return undefined
     const key = fromBase64(this.#key.key)
-    const signatures = changes.map(({ bytes }) => toBase64(hmac(sha256, key, bytes).subarray(0, signatureBytes)))
+    const signatures = changes.map(({ bytes }) => hmac(sha256, key, bytes).subarray(0, signatureBytes).toBase64())
     return { kind: 'signatures', ticket: this.#key.ticket, signatures }
   }
 
@@ -62,7 +62,7 @@ export class SigningCourier implements Courier {
     for (const change of changes) {
       const signed = this.#signatures.get(change)
       if (signed?.ticket !== ticket || change.bytes.length > room) break
-      const entry: [string, string] = [toBase64(change.bytes), signed.signature]
+      const entry: [string, string] = [change.bytes.toBase64(), signed.signature]
       room -= JSON.stringify(entry).length + 1
       if (room >= 0) batch.push(entry)
     }

@@ -9,7 +9,7 @@ import {
   ShortBundleWriter,
   Writer,
 } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import { signatureBytes } from '@joinery/sync/internal'
 
 export type Counters = readonly (readonly [ActorId, number])[]
@@ -106,9 +106,9 @@ export class MessageCodec {
         return { kind, state: reader.view(reader.remaining) }
       case 'signatures': {
         // Normalized, so that the size of a delivery can be computed.
-        const ticket = toBase64(fromBase64(reader.string(TICKET_BYTES_MAX)))
+        const ticket = fromBase64(reader.string(TICKET_BYTES_MAX)).toBase64()
         const length = reader.varint(COUNTERS_MAX)
-        return { kind, ticket, signatures: Array.from({ length }, () => toBase64(reader.view(signatureBytes))) }
+        return { kind, ticket, signatures: Array.from({ length }, () => reader.view(signatureBytes).toBase64()) }
       }
       default:
         return { kind }

@@ -1,6 +1,5 @@
 /** What a page stores and sends when, and what the next page finds. */
 import { Doc, openSnapshot } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
 import { newActor } from '@joinery/core/system'
 import { afterEach, expect, it, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
@@ -77,7 +76,7 @@ it('keeps an edit of a closed tab whose dependency is delayed on a connection th
   push(ben, 'a')
   await ben.saved()
   const closed = Doc.load(ben.snapshot(), { schema, actor: newActor('anna') })
-  await computer.disk.setValue(leftName('acme', 'doc'), toBase64(closed.change(({ items }) => items.push('b'))!))
+  await computer.disk.setValue(leftName('acme', 'doc'), closed.change(({ items }) => items.push('b'))!.toBase64())
   const other = await computer.open()
   other.crash()
   await until(() => doc.status.connection !== 'live')

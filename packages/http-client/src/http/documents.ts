@@ -1,6 +1,5 @@
 /** Requests that delete a document, migrate it, or read its history. */
 import type { JsonValue, Patch } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
 import { ClientError } from '../errors.ts'
 import { type DocumentRequestOptions, send } from './send.ts'
 
@@ -14,7 +13,7 @@ export async function migrateDocument(id: string, change: Uint8Array, options: D
   const path = `/docs/${encodeURIComponent(id)}/migrations`
   // A large migration takes longer to upload and apply, so allow one full timeout per MiB.
   const requestTimeoutMs = Math.min(2 ** 31 - 1, options.requestTimeoutMs * Math.ceil(change.length / 2 ** 20))
-  const body = JSON.stringify({ change: toBase64(change) })
+  const body = JSON.stringify({ change: change.toBase64() })
   await send({ method: 'POST', path, body }, { ...options, requestTimeoutMs })
 }
 

@@ -1,5 +1,5 @@
 /** The effects of writes as plain data. They are written to the journal first, then applied in memory. */
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import type { DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import type { Medium } from '../memory/medium.ts'
 
@@ -65,7 +65,7 @@ export function* changesTo(medium: Medium): Iterable<Change> {
 
 /** Encodes changes as ASCII-only JSON, which every backend preserves and which can be split anywhere. */
 export function encodeChanges(changes: Iterable<Change>): string {
-  const encode = (_: string, value: unknown): unknown => (value instanceof Uint8Array ? toBase64(value) : value)
+  const encode = (_: string, value: unknown): unknown => (value instanceof Uint8Array ? value.toBase64() : value)
   const asAscii = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
   return JSON.stringify([...changes], encode).replace(/[^ -~]/g, asAscii)
 }

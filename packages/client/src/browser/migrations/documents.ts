@@ -1,6 +1,6 @@
 /** Imports one document: its whole log the first time, and afterwards only new edits, which a replica then merges. */
 import { type ActorId, CoreError, isSeedActor, openChange } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import type { StoreReader } from '@joinery/storage/internal/indexeddb-reader'
 import type { NewEntry } from '@joinery/sync'
 import { isPending, loadRecord, loadStashed } from '../../local/load.ts'
@@ -114,7 +114,7 @@ async function writeCopy(target: Target, id: string, copy: Copy): Promise<boolea
   const { store, ledger, scope } = target
   const { inLog, writtenAhead } = copy
   const isNew = (change: string) => ledger.get([id, change]) === undefined
-  const unseen = ({ edits }: Left) => edits.filter((bytes) => isNew(toBase64(bytes)))
+  const unseen = ({ edits }: Left) => edits.filter((bytes) => isNew(bytes.toBase64()))
   // A seed has the same bytes in every copy, so it is never noted as imported.
   const edits = [inLog, writtenAhead].flatMap(unseen).filter((bytes) => !isSeedActor(openChange(bytes).header.actor))
   const stashed = copy.stashed.filter(({ change }) => isNew(change))
@@ -129,7 +129,7 @@ async function writeCopy(target: Target, id: string, copy: Copy): Promise<boolea
   const record = current ?? { ...copy.record, generation: await startLog(target, id, isFirst ? copy.log : undefined) }
   const name = stashed.length > 0 ? await addStashed(target, id, stashed) : record.parked
   await store.setValue(recordName(scope, id), JSON.stringify({ ...record, parked: name }))
-  for (const bytes of edits) ledger.set([id, toBase64(bytes)])
+  for (const bytes of edits) ledger.set([id, bytes.toBase64()])
   for (const { change } of stashed) ledger.set([id, change])
   return isEdited
 }
@@ -154,7 +154,7 @@ export async function addLeft(
   if (edits.length + updates.length === 0) return
   const before = readLeft(await store.value(leftName(scope, id)))
   const lists = [edits, updates].map((added, i) => [
-    ...new Set([...(before[i] ?? []), ...added.map((bytes) => toBase64(bytes))]),
+    ...new Set([...(before[i] ?? []), ...added.map((bytes) => bytes.toBase64())]),
   ])
   await store.setValue(leftName(scope, id), lists.join(';'))
 }

@@ -3,7 +3,7 @@
  * depend on earlier ones, so all that are refused together form one edit.
  */
 import { type ChangeRecord, encodeBundle, type FieldSpecs, type JsonValue, type Patch } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import { ClientError, refuse } from '@joinery/http-client/common'
 import { mayWrite } from '../../local/may-write.ts'
 import type { StashedEdit } from '../../local/records.ts'
@@ -201,7 +201,7 @@ export class Refusals<S extends FieldSpecs> {
     const patches: (readonly Patch[])[] = []
     doc.subscribe((event) => patches.push(event.patches))
     for (const { bytes } of replay([{ kind: 'changes', records }], { from: base.known }).steps) doc.apply(bytes)
-    const change = toBase64(encodeBundle(records.map(({ bytes }) => bytes)))
+    const change = encodeBundle(records.map(({ bytes }) => bytes)).toBase64()
     return { id, code, message, madeAtMs, patches: patches.flat(), change }
   }
 }

@@ -1,6 +1,6 @@
 /** Makes the edits in own envelopes again without the envelopes that a carrier has lost, and seals them anew. */
 import { type ChangeRecord, encodeBundle, type FieldSpecs, isSeedActor, readChangeRecord } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { fromBase64 } from '@joinery/core/base64'
 import { type LocalChange, localChange } from '../../local/pending-changes.ts'
 import type { StashedEdit } from '../../local/records.ts'
 import type { DocReplica } from '../../local/storage-provider.ts'
@@ -100,6 +100,6 @@ function repeatInner<S extends FieldSpecs>(
 }
 
 function joined(first: StashedEdit, all: readonly StashedEdit[]): StashedEdit {
-  const change = toBase64(encodeBundle(all.map((edit) => fromBase64(edit.change))))
+  const change = encodeBundle(all.map((edit) => fromBase64(edit.change))).toBase64()
   return { ...first, patches: all.flatMap(({ patches }) => patches), change }
 }
