@@ -4,13 +4,14 @@ import { checkValue, HttpError, parseJson } from '@joinery/http'
 import type * as z from 'zod'
 import { ServerError } from '../errors.ts'
 import type { ServerLimits } from '../limits.ts'
+import { migrateRequest } from '../migrations/queued-requests.ts'
 import { documentTypes } from './schemas/operations.ts'
 
 export function checkBody<Body>(bytes: Uint8Array, schema: z.ZodType<Body>, limits: ServerLimits): Body {
   const sent = parseJson(bytes, limits.bodyDepthMax, isTimeOfWrite)
   checkBeforehand(sent, limits.opsPerRequestMax)
   try {
-    return checkValue(sent, schema)
+    return checkValue(migrateRequest(sent), schema)
   } catch (error) {
     if (!(error instanceof HttpError) || !isAboutOperations(error.extra.errors)) throw error
     throw new ServerError('OP_INVALID', error.message, { extra: error.extra })
