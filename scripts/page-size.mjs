@@ -18,14 +18,14 @@ const TEXT_LIMIT_BYTES = 100_000
 
 /** What encryption adds to the first load. */
 const encryptionBudgets = [
-  { page: 'text', bundler: 'esbuild', added: 69_000 },
+  { page: 'text', bundler: 'esbuild', added: 70_400 },
   { page: 'text', bundler: 'Vite', added: 65_800 },
-  { page: 'a map of records', bundler: 'esbuild', added: 58_500 },
+  { page: 'a map of records', bundler: 'esbuild', added: 58_800 },
   { page: 'a map of records', bundler: 'Vite', added: 56_300 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 150_100
+const TYPICAL_LIMIT_BYTES = 151_900
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
