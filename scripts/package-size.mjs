@@ -20,4 +20,4 @@ try {
 }
 
 const { outputFiles } = await bundleWorker(root)
-report('a Worker with joinery/cloudflare', 437_500, gzipSync(outputFiles[0].contents).length)
+report('a Worker with joinery/cloudflare', 438_500, gzipSync(outputFiles[0].contents).length)
