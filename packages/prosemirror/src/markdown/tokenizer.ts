@@ -40,7 +40,8 @@ function charging(parser: MarkdownIt): MarkdownIt {
   }
   inline.State = class extends inline.State {
     override push(...token: Parameters<StateInline['push']>): Token {
-      spend(1 / 8)
+      // The label of a link is read several times.
+      spend(token[0] === 'link_open' ? 1 / 2 : 1 / 8)
       return super.push(...token)
     }
   }
