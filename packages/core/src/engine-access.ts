@@ -68,6 +68,11 @@ export function* removedValuesIn(map: OrMap): Iterable<Container> {
   for (const { key, child } of map.slots.all()) if (child && !map.has(key) && !child.isBottom()) yield child
 }
 
+/** Whether a removal only hides a value of this map. Outside a document, it drops the value. */
+export function hidesRemoved(map: OrMap): boolean {
+  return !map[$.place].site.standalone
+}
+
 /** Whether a map has kept a removed value, which opening its key would purge. */
 export function keepsRemoved(map: OrMap, key: string, tag: number): boolean {
   return map[$.hasRemains](key, tag)

@@ -48,6 +48,7 @@ export {
   containersIn,
   deletedNodesIn,
   fieldsOf,
+  hidesRemoved,
   isEditedElsewhereAfter,
   isUnwritten,
   keepPresent,

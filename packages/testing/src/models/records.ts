@@ -1,6 +1,6 @@
 /** Reference models for structs and maps. */
 import { type FieldSpecs, type Fields, type JsonValue, type OrMap, orMap, struct, tags } from '@joinery/core'
-import { type JsonObject, keepsRemoved } from '@joinery/core/internal'
+import { hidesRemoved, type JsonObject, keepsRemoved } from '@joinery/core/internal'
 import * as fc from 'fast-check'
 import {
   compareExistence,
@@ -56,7 +56,8 @@ export function structOf(fields: Readonly<Record<string, AnyModel>>): Model<Fiel
 export type MapOp =
   /** `purges` is set if opening the key dropped a removed value. `op` is undefined if that was all. */
   | { readonly type: 'at'; readonly key: string; readonly kind: number; readonly op: unknown; readonly purges?: true }
-  | { readonly type: 'remove'; readonly key: string }
+  /** `drops` is set in a stand-alone map, which does not keep removed values. */
+  | { readonly type: 'remove'; readonly key: string; readonly drops?: true }
 
 const keys = fc.constantFrom('a', 'b', '')
 
@@ -79,8 +80,9 @@ function existenceOf(model: AnyModel, ops: readonly Tagged<unknown>[], resets: r
 }
 
 function slotsAt(view: View<MapOp>, models: readonly AnyModel[], key: string): Slot[] {
-  const removals: Stamped[] = view.ops.filter(({ op }) => op.type === 'remove' && op.key === key)
+  const removals = view.ops.filter(({ op }) => op.type === 'remove' && op.key === key)
   const resets = [...view.resets, ...removals]
+  const drops = removals.filter(({ op }) => 'drops' in op)
   return models.flatMap((model, kind) => {
     const updates = view.ops.flatMap((tagged) => {
       const { op } = tagged
@@ -93,7 +95,7 @@ function slotsAt(view: View<MapOp>, models: readonly AnyModel[], key: string): S
     const existence = existenceOf(model, ops, resets)
     if (existence === undefined) return []
     // A removal only hides a container, whose content stays until it is purged. A register loses its writes at once.
-    const dropping = REGISTERS.includes(model.spec.tag) ? resets : [...view.resets, ...purges]
+    const dropping = REGISTERS.includes(model.spec.tag) ? resets : [...view.resets, ...purges, ...drops]
     return [{ model, existence, value: model.evaluate({ ops, resets: dropping, removable: true }) }]
   })
 }
@@ -118,8 +120,9 @@ function mapModel(
       { weight: 2 * models.length, arbitrary: fc.record({ type: fc.constant('remove' as const), key: keys }) },
     ),
     perform: (map, op) => {
-      if (op.type === 'remove') return map.remove(op.key) ? op : undefined
-      const purges = keepsRemoved(map, op.key, (models[op.kind] as AnyModel).spec.tag)
+      if (op.type === 'remove')
+        return map.remove(op.key) ? { ...op, ...(!hidesRemoved(map) && { drops: true }) } : undefined
+      const purges = hidesRemoved(map) && keepsRemoved(map, op.key, (models[op.kind] as AnyModel).spec.tag)
       const done = perform(map, op)
       if (purges) return { ...op, op: done, purges }
       return done === undefined ? undefined : { ...op, op: done }
