@@ -71,7 +71,7 @@ test('the page shows neither an empty nor an older copy before it is live', asyn
   const key = new Promise<string>((resolve) => {
     signIn = resolve
   })
-  const client = at.client('ben', { storage, auth: () => key })
+  const client = at.client('ben', { storage, user: 'ben', auth: () => key })
   const stored = client.open('plan', schema)
   await stored.ready
   const { html, rendered } = await visit(plan, client)

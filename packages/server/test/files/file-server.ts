@@ -5,6 +5,7 @@ import type { FileStore, Store } from '@joinery/sync'
 import { createDocumentService } from '../../src/document-service.ts'
 import type { FileLimits } from '../../src/features/files/limits.ts'
 import { openHistory } from '../../src/features/history/open-history.ts'
+import type { SchemaBook } from '../../src/features/schemas/schema-book.ts'
 import { serverMetrics } from '../../src/metrics/metrics.ts'
 
 export const DAY_MS = 86_400_000
@@ -18,11 +19,12 @@ export interface FileServerOptions {
   readonly clock: { nowMs: number }
   readonly limits?: Partial<FileLimits>
   readonly keepsVersions?: boolean
+  readonly schemas?: SchemaBook
 }
 
 export type FileServer = ReturnType<typeof fileServer>
 
-export function fileServer({ store, files: place, clock, limits, keepsVersions }: FileServerOptions) {
+export function fileServer({ store, files: place, clock, limits, keepsVersions, schemas }: FileServerOptions) {
   const nowMs = (): number => clock.nowMs
   const lines: Record<string, unknown>[] = []
   const log = (members: unknown, message?: unknown): void => void lines.push({ ...(members as object), message })
@@ -33,6 +35,7 @@ export function fileServer({ store, files: place, clock, limits, keepsVersions }
     newIncarnation: randomUUID,
     nowMs,
     observer: metrics,
+    schemas,
     ...(keepsVersions && { openHistory }),
     onWarning: (message, cause) => log({ cause }, message),
     files: { store: place, limits, logger: { info: log, warn: log } },

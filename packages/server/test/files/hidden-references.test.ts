@@ -1,9 +1,12 @@
 /** A document can refer to a file in content that its JSON does not show. */
 import { randomBytes } from 'node:crypto'
+import { defineSchema, text } from '@joinery/core'
+import { describeSchemas } from '@joinery/core/json-schema'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { expectedFiles } from '../../src/features/files/expected-files.ts'
+import { SchemaBook } from '../../src/features/schemas/schema-book.ts'
 import type { DocumentType, Operation } from '../../src/types.ts'
 import { caller, fileServer, hashOf } from './file-server.ts'
 
@@ -13,7 +16,8 @@ const hash = hashOf(file)
 async function start(type: DocumentType) {
   const clock = { nowMs: 1_800_000_000_000 }
   const store = memoryStore()
-  const server = fileServer({ store, files: memoryFiles(() => clock.nowMs), clock })
+  const schemas = await SchemaBook.open({ store, random: randomBytes }, undefined)
+  const server = fileServer({ store, files: memoryFiles(() => clock.nowMs), clock, schemas })
   let version = 0
   await server.send('plan', file)
   return {
@@ -46,8 +50,9 @@ test.each([
 })
 
 test('a field keeps its file while another version of the schema uses its name for another type', async () => {
-  const { edit, pass, read } = await start('doc')
+  const { edit, pass, read, service } = await start('doc')
   await edit({ path: ['cover'], of: 'lww', set: hash })
+  await service.schemas?.push(caller, describeSchemas({ plan: defineSchema({ cover: text() }) }))
   expect(await edit({ path: ['cover'], of: 'text', type: 'insert', index: 0, text: 'none' })).not.toContain(hash)
   await pass(40)
   expect(await read('plan', file)).toEqual(file)

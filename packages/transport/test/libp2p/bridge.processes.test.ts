@@ -6,6 +6,7 @@ import type { Scheduler } from '@joinery/sync'
 import { freePorts } from '@joinery/test-servers'
 import * as fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
+import { until } from '../../../../scripts/vitest/until.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../src/libp2p/announcement.ts'
 import {
   type GossipBridge,
@@ -19,7 +20,6 @@ import {
 } from '../../src/libp2p.ts'
 import { nodeScheduler } from '../../src/scheduler.ts'
 import { openFaultProxy } from '../support/fault-proxy.ts'
-import { until } from '../support/suite-node.ts'
 
 const TOPIC = 'joinery'
 const realTime = nodeScheduler(() => performance.now())

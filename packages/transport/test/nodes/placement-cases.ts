@@ -1,7 +1,8 @@
 /** Nodes that support placement rules beside one named `plain`, which does not. */
 import { expect, onTestFinished, test } from 'vitest'
+import { until } from '../../../../scripts/vitest/until.ts'
 import type { NodeTransport } from '../../src/nodes.ts'
-import { SuiteNode, until } from '../support/suite-node.ts'
+import { SuiteNode } from '../support/suite-node.ts'
 
 function open(name: string, create: (node: string) => NodeTransport): Promise<SuiteNode> {
   const transport = create(name)

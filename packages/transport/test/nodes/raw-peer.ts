@@ -2,12 +2,12 @@
 import { randomBytes } from 'node:crypto'
 import type { Duplex } from 'node:stream'
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls'
+import { until } from '../../../../scripts/vitest/until.ts'
 import type { Authentication, Role } from '../../src/nodes/authentication.ts'
 import { encodeNodeFrame, frameKind, NodeFrameReader } from '../../src/nodes/frames.ts'
 import { decodeBye, encodeHello, type Hello } from '../../src/nodes/hello.ts'
 import { tcpWire } from '../../src/nodes/tcp-wire.ts'
 import { websocketWire } from '../../src/nodes/websocket-wire.ts'
-import { until } from '../support/suite-node.ts'
 import type { WireName } from './networks.ts'
 
 const NOTHING = new Uint8Array(0)

@@ -6,10 +6,11 @@ import { type AddressInfo, connect, createServer as createConnectionServer, type
 import { freePort } from '@joinery/test-servers'
 import { afterEach, expect, test } from 'vitest'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
+import { until } from '../../../../scripts/vitest/until.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
 import type { RefusedEnd } from '../../src/nodes/port.ts'
 import { type FaultProxy, openFaultProxy } from '../support/fault-proxy.ts'
-import { SuiteNode, until } from '../support/suite-node.ts'
+import { SuiteNode } from '../support/suite-node.ts'
 import { Keys, type NodeSettings, wireTransport } from './networks.ts'
 
 const closing: (() => unknown)[] = []

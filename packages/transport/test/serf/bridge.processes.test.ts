@@ -1,11 +1,11 @@
 /** Nodes beside agents of Serf: who finds whom, and who hears the doorbell. */
 import { startSerfAgents } from '@joinery/test-servers'
 import { afterEach, describe, expect, test, vi } from 'vitest'
+import { until } from '../../../../scripts/vitest/until.ts'
 import { type ContactLimits, Contacts } from '../../src/gossip/contacts.ts'
 import { nodeScheduler } from '../../src/scheduler.ts'
 import type { Packable } from '../../src/serf/message-pack.ts'
 import { type GossipBridge, type SerfLimits, serfBridge } from '../../src/serf.ts'
-import { until } from '../support/suite-node.ts'
 import { fakeAgent } from './fake-agent.ts'
 
 const scheduler = nodeScheduler(() => performance.now())

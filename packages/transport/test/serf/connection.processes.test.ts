@@ -3,10 +3,10 @@
 
 import { startSerfAgents } from '@joinery/test-servers'
 import { afterEach, describe, expect, test } from 'vitest'
+import { until } from '../../../../scripts/vitest/until.ts'
 import { nodeScheduler } from '../../src/scheduler.ts'
 import type { Packable } from '../../src/serf/message-pack.ts'
 import { SerfConnection, type SerfEvent, type SerfLimits, type SerfMember, serfLimits } from '../../src/serf.ts'
-import { until } from '../support/suite-node.ts'
 import { fakeAgent } from './fake-agent.ts'
 
 const scheduler = nodeScheduler(() => performance.now())

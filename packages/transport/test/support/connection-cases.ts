@@ -1,5 +1,7 @@
 /** Conformance tests for connecting and disconnecting. */
-import { codeOf, equal, type TransportCase, test, until } from './suite-node.ts'
+
+import { until } from '../../../../scripts/vitest/until.ts'
+import { codeOf, equal, type TransportCase, test } from './suite-node.ts'
 
 export const connectionCases: readonly TransportCase[] = [
   test('both ends learn the name, address and region of the other', async (bench) => {

@@ -1,6 +1,7 @@
 /** A TCP proxy that simulates faults: it delays data, holds it back in one direction, or resets connections. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { pace } from '../../../../scripts/vitest/pace.ts'
 
 /** The direction of proxied traffic: to the target (`there`) or from it (`back`). */
 export type Direction = 'there' | 'back'
@@ -40,7 +41,7 @@ export async function openFaultProxy(target: number): Promise<FaultProxy> {
   await once(server, 'listening')
   return {
     port: (server.address() as AddressInfo).port,
-    delay(ms) {
+    delay: (ms) => {
       delayMs = ms
     },
     hold(direction) {
@@ -90,7 +91,7 @@ export async function makeTrouble(
       return 1
     case 'held':
       proxy.hold(random.below(2) === 0 ? 'there' : 'back')
-      await new Promise((resolve) => void setTimeout(resolve, heldMsMax / 5 + random.below(0.8 * heldMsMax)))
+      await pace(heldMsMax / 5 + random.below(0.8 * heldMsMax))
       proxy.release()
       return 1
   }
@@ -124,7 +125,7 @@ class Way {
 
   #pass(deliver: () => void): void {
     const ms = this.#delayMs()
-    const due = new Promise<void>((resolve) => (ms === 0 ? resolve() : void setTimeout(resolve, ms)))
+    const due = ms === 0 ? undefined : pace(ms)
     this.#last = this.#last.then(() => due).then(() => void (this.#to.destroyed || deliver()))
   }
 }

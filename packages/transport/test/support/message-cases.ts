@@ -1,5 +1,7 @@
 /** Conformance tests for message delivery. */
-import { codeOf, equal, type TransportCase, test, until } from './suite-node.ts'
+
+import { until } from '../../../../scripts/vitest/until.ts'
+import { codeOf, equal, type TransportCase, test } from './suite-node.ts'
 
 /** Returns `length` bytes in a varying pattern, so that misplaced data is detected. */
 function manyBytes(length: number, seed: number): Uint8Array {

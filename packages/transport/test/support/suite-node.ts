@@ -1,6 +1,6 @@
 /** Test nodes for the conformance suite. Each wraps a transport and records its events. */
 import { deepStrictEqual } from 'node:assert/strict'
-import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '../../../../scripts/vitest/until.ts'
 import type { NodeTransportLimits } from '../../src/nodes/limits.ts'
 import type { NodeTransport } from '../../src/nodes/port.ts'
 
@@ -100,17 +100,6 @@ export class Bench {
 
   async close(): Promise<void> {
     await Promise.all(this.#nodes.map(({ transport }) => transport.close()))
-  }
-}
-
-const TIMEOUT_MS = 60_000
-
-/** Polls until a condition is true. The timeout is not part of the transport contract. */
-export async function until(holds: () => boolean, what: string): Promise<void> {
-  const endMs = performance.now() + TIMEOUT_MS
-  while (!holds()) {
-    if (performance.now() > endMs) throw new Error(`timed out waiting for the condition "${what}"`)
-    await delay(5)
   }
 }
 
