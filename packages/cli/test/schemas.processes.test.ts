@@ -1,8 +1,13 @@
 /** `joinery schema`, and the guides' programs for registered schemas. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { createClient } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'
 import { defineSchema, ewFlag, lww, orSet, richText } from '@joinery/core'
+import { encodeFrame } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
+import { WebSocketServer } from 'ws'
 import { codeBlocks } from '../../../scripts/vitest/guides.ts'
 import { command, joinery, spawnJoinery } from './joinery.ts'
 import { moduleWith, SCHEMAS_OF_GUIDE } from './schemas-module.ts'
@@ -70,4 +75,26 @@ test('reports a change that hides values, and migrates the documents', async () 
   }
   running.child.kill('SIGTERM')
   expect(await running.exited).toMatchObject({ code: 0 })
+})
+
+test('`migrate` ends with the cause at a server of an earlier release', async () => {
+  const server = createServer((_, response) =>
+    response.writeHead(200, { 'Content-Type': 'application/json', 'X-Request-ID': '1' }).end('{}'),
+  )
+  new WebSocketServer({ server }).on('connection', (socket) => {
+    socket.send(
+      encodeFrame({ kind: 'goodbye', code: 'unsupported_version', message: '', retryAfterMs: 0, windowMs: 0 }),
+    )
+    socket.close(1008)
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  const module = moduleWith(`
+    import { defineMigration, defineSchema } from 'joinery'
+    const schema = defineSchema({})
+    const migrations = [defineMigration({ name: 'none', from: schema, to: schema }, () => {})]
+    export const schemas = { 'issue/': { schema, migrations } }`)
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const ended = await joinery(['schema', 'migrate', module, '--url', url, '--tenant', 'acme'])
+  expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('upgrade the server') })
 })

@@ -4,6 +4,7 @@ import type { Client, createClient, MigrationProgress, migrateDocuments } from '
 import { openSocket } from '@joinery/client/node'
 import type { Schema } from '@joinery/core'
 import type { Schemas } from '@joinery/core/json-schema'
+import { UsageError } from '../../failures/failure.ts'
 import { readSchemaModule } from '../../options/schema-module.ts'
 import type { Environment } from '../../process/environment.ts'
 import { printLine } from '../../process/output.ts'
@@ -30,11 +31,12 @@ export async function migrateAll(
   await apiOf(options).get('/v1/docs', { limit: '1' })
   const sdk = await importOwn<Sdk>('joinery/client')
   const client = sdk.createClient({ url, tenant, nodeId: 'joinery-schema', ...(key && { auth: key }), openSocket })
+  const refused = refusalOf(client)
   const stopping = new AbortController()
   if (every !== undefined) onSignal(() => stopping.abort())
   try {
     for (;;) {
-      const outcomes = await migrateEach(sdk, client, schemas)
+      const outcomes = await Promise.race([migrateEach(sdk, client, schemas), refused])
       const shown = outcomes.filter(({ migrated, failed }) => every === undefined || migrated + failed.length > 0)
       for (const line of json ? shown : shown.flatMap(linesOf)) printLine(stdout, line)
       if (every === undefined) return outcomes.some(({ failed }) => failed.length > 0) ? 1 : 0
@@ -46,6 +48,17 @@ export async function migrateAll(
   } finally {
     await client.close()
   }
+}
+
+/** Rejects if the server refuses the client, as one of another release does. The client itself would keep trying. */
+function refusalOf(client: Client): Promise<never> {
+  return new Promise((_, reject) => {
+    client.onStatus(() => {
+      const { online, lastError } = client.status
+      if (online || lastError?.code !== 'CLIENT_REFUSED') return
+      reject(new UsageError(lastError.message, 'Run the same release of Joinery as the server.'))
+    })
+  })
 }
 
 async function migrateEach(sdk: Sdk, client: Client, schemas: Schemas): Promise<Outcome[]> {
