@@ -189,7 +189,7 @@ test('new values get the types of their siblings', async () => {
   for (const key of ['b', 'c']) {
     await edit({ path: ['plain'], of: 'ormap', type: 'merge', value: { [key]: [1] } })
     await edit({ path: ['texts'], of: 'ormap', type: 'merge', value: { [key]: 'x' } })
-    await expect(edit({ ...insert, path: ['plain', key] })).rejects.toThrow('has the type "lww"')
+    await expect(edit({ ...insert, path: ['plain', key] })).rejects.toThrow('has the type "rga"')
     await expect(edit({ path: ['texts', key], of: 'lww', set: 1 })).rejects.toThrow('has the type "text"')
   }
 })

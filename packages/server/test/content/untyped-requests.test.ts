@@ -1,5 +1,5 @@
 /** Requests that declare no types follow those that the server infers. */
-import { gCounter, type JsonValue, json, list, orMap, pnCounter, struct, text, tree } from '@joinery/core'
+import { gCounter, type JsonValue, json, list, orMap, pnCounter, Rga, struct, text, tree } from '@joinery/core'
 import { type Operation, OperationError } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
 import { add, merge, op, patch, Requests, replace } from './requests.ts'
@@ -110,4 +110,18 @@ describe('with a compacted since', () => {
     ['an edited record', ({ shelf }) => shelf.open('a').title.delete(0, 1), setKey('shelf', 'a', ATLAS), 'SINCE_COMPACTED'],
     ['a merge', count, merge(['data'], { count: 0 }), 'SINCE_COMPACTED'],
   ])('a request is refused for %s', (_, edit, sent, code) => expect(send(edit, sent)).rejects.toMatchObject({ code }))
+})
+
+describe('a merge into JSON', () => {
+  test('stores a first array as a list, whose concurrent edits merge', async () => {
+    const at = new Requests({ data: json() }, ({ data }) => data.set([], { lang: 'en' }))
+    await at.send([merge(['data'], { tags: ['a'] })])
+    expect(at.server.find(['data', 'tags'])).toBeInstanceOf(Rga)
+  })
+
+  test.each<JsonValue>([3, 'none', { a: 1 }])('can replace an array with %j', async (tags) => {
+    const at = start()
+    await at.send([merge(['data'], { tags })])
+    expect(stored(at, 'data')).toMatchObject({ tags })
+  })
 })

@@ -88,13 +88,11 @@ function setLikeSiblings(map: OrMap, key: string, value: JsonValue, shape: Shape
 
 function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {
   const seen = context.past ? context.past.find(map) : map
-  // Nothing says that such a map holds plain values.
-  const isJson = map.size === 0 && context.examples.schema === undefined && shape.inner.elementType === undefined
   for (const [key, value] of Object.entries(members)) {
     // Writing a value that the author sent back unchanged would replace concurrent edits.
     if (isSameJson(jsonOf(below(seen, key)), value)) continue
     if (isTypedMember(map, key, value, shape)) mergeKey(map, key, value, shape.inner, context)
-    else if (isJson || !mergePlain(map, key, value, shape, context)) {
+    else if (!mergePlain(map, key, value, shape, context)) {
       applyOperation(map, { type: 'merge', value: { [key]: value } }, context)
     }
   }
@@ -107,6 +105,8 @@ function mergePlain(map: OrMap, key: string, value: JsonValue, shape: Shape, con
   else if (value === null || typeof value !== 'object' || isContainer(found)) return false
   else if (shape.storage === 'json' || map === context.mixed) return false
   else if (shape.inner.elementType) return setLikeSiblings(map, key, mergePatch(undefined, value), shape, context)
+  // Scalars do not show that a map keeps its values plain.
+  else if (shape.storage === 'unknown' && context.examples.schema === undefined) return false
   else writeKey(map, key, { type: 'lww', value: mergePatch(map.getLww(key), value), shape: shape.inner }, context)
   return true
 }

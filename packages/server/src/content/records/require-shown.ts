@@ -18,6 +18,7 @@ import { isContent } from '../rich-text/content.ts'
 import { mayBeRichText } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { Shape } from './shape.ts'
+import { holdsTyped } from './typed-values.ts'
 import { type ContentType, specFor, storedType, takes, typeOf } from './types.ts'
 
 /** Throws `OP_INVALID` if the operation would hide a value, or add one that is unlike its siblings. */
@@ -30,8 +31,9 @@ export function requireVisible(target: Container, type: ContentType, op: Operati
     refuse('OP_INVALID', 'no record exists here: give "types" if the schema has a struct, or else write plain JSON')
   }
   if (isObject(op.types)) requireStoredTypes(target, op.types, context)
-  if (target instanceof OrMap && op.type === 'merge') requireContainersKept(target, op.value)
-  if (target instanceof OrMap && op.type === 'set') requireContainersKept(target, { [`${op.key}`]: op.value ?? null })
+  if (target instanceof OrMap && op.type === 'merge') requireContainersKept(target, op.value, context)
+  if (target instanceof OrMap && op.type === 'set')
+    requireContainersKept(target, { [`${op.key}`]: op.value ?? null }, context)
 }
 
 /** Compares declared field types with the record's own fields, and with those of other records. */
@@ -46,16 +48,17 @@ function requireStoredTypes(target: Container, types: JsonObject, context: Write
   }
 }
 
-/** Refuses to replace a container with a value of another kind, such as a list with a string. */
-function requireContainersKept(map: OrMap, members: JsonValue | undefined): void {
+/** Refuses to replace a container with a value of another kind, such as a list with a string, except in JSON. */
+function requireContainersKept(map: OrMap, members: JsonValue | undefined, context: WriteContext): void {
   for (const [key, value] of Object.entries(isObject(members) ? members : {})) {
     const present = childOf(map, key)
     if (present === undefined || value === null) continue
+    if (!holdsTyped(present) && Shape.of(map, context).storage === 'json') continue
     if (!takes(typeOf(present), value)) {
       const found = `the value at ${JSON.stringify(present.path())} has the type "${typeOf(present)}"`
       refuse('VALUE_INVALID', `${found}: send a value of that type, or remove the key first to change its type`)
     }
-    if (present instanceof OrMap) requireContainersKept(present, value)
+    if (present instanceof OrMap) requireContainersKept(present, value, context)
   }
 }
 
