@@ -2,7 +2,7 @@
 /** What an operation does depends neither on unrelated operations of its request, nor on unrelated edits of others. */
 import { type JsonValue, json, list, lww, orMap, orSet, pnCounter, richText, struct, text, tree } from '@joinery/core'
 import { fromMarkdown } from '@joinery/prosemirror/markdown'
-import { OperationError } from '@joinery/sync'
+import { type Operation, OperationError } from '@joinery/sync'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import type { Operation } from '../../src/types.ts'
@@ -158,6 +158,19 @@ test('positions count what the request has created, and what it has removed', as
   expect(await outcome([], created, 1)).toEqual(await outcome([], created, 0))
   const removed = [op(['named'], 'ormap', 'remove', { key: 'a' }), insert('named', 'a')]
   expect(await outcome([], removed, 1)).toMatchObject({ named: { a: { title: '!' } } })
+})
+
+test('a write builds on what the request has done to its key', async () => {
+  const write = (type: string, members: Operation) => op(['data'], 'ormap', type, members)
+  const [one, two] = [write('merge', { value: { o: { x: 1 } } }), write('merge', { value: { o: { x: 2 } } })]
+  const removal = write('remove', { key: 'o' })
+  for (const ops of [
+    [two, one],
+    [removal, one],
+    [removal, write('set', { key: 'o', value: 3 })],
+  ]) {
+    expect(await outcome([], ops, 1)).toEqual(await outcome([], ops, 0))
+  }
 })
 
 test('a deletion that was undone does not change a result', async () => {

@@ -12,7 +12,7 @@ import { ScopeSet } from './scope-set.ts'
 import { type Scope, Scopes } from './scopes.ts'
 import { isOutdated, isTransferred } from './transfers.ts'
 import { isInUndeleted } from './undeleted.ts'
-import { setsRecord, stepsOf, writesDifference } from './whole-values.ts'
+import { innermost, setsRecord, stepsOf, writesDifference } from './whole-values.ts'
 
 /** The edits of one operation that are applied together as one change. */
 export interface Part {
@@ -26,6 +26,8 @@ interface Edit extends Part {
   isOnCopy: boolean
   readonly scopes: readonly Scope[]
 }
+
+const REMOVING = ['remove', 'merge', 'patch']
 
 /** Splits each operation into groups of edits, in the order in which they are applied. */
 export function plan(present: Doc, past: Doc, type: DocumentType, ops: readonly Operation[]): Part[][] {
@@ -46,6 +48,8 @@ class Planner {
   readonly #transferred = new ScopeSet()
   /** The scopes of the edits planned so far, keyed by the depth of each edit's target. */
   readonly #byDepth = new Map<number, ScopeSet>()
+  /** The scopes of earlier edits that may have removed keys of a map. */
+  readonly #removing = new ScopeSet()
   readonly #outdated = new Map<Container, boolean>()
 
   constructor(present: Doc, past: Doc, type: DocumentType) {
@@ -66,6 +70,7 @@ class Planner {
     if (isTransfer) this.#transferred.add(scopes)
     const isOnCopy = isTransfer || this.#buildsOnRequest(op, scopes, depth) || this.#needsCopy(op, scopes)
     if (isOnCopy) this.#onCopy.add(scopes)
+    if (REMOVING.includes(`${innermost(op).type}`)) this.#removing.add(scopes)
     if (!this.#byDepth.has(depth)) this.#byDepth.set(depth, new ScopeSet())
     this.#byDepth.get(depth)?.add(scopes)
     return { op, scopes, isOnCopy, isTransfer }
@@ -77,9 +82,11 @@ class Planner {
    */
   #buildsOnRequest(op: Operation, scopes: readonly Scope[], depth: number): boolean {
     if (this.#onCopy.overlaps(scopes)) return true
-    return [...this.#byDepth].some(
-      ([other, earlier]) => (other !== depth || setsRecord(op)) && earlier.overlaps(scopes),
-    )
+    // These compare with what their author saw, which includes the earlier edits.
+    const { type } = innermost(op)
+    if ((type === 'set' || type === 'patch') && this.#removing.overlaps(scopes)) return true
+    const compares = type === 'merge' || setsRecord(op)
+    return [...this.#byDepth].some(([other, earlier]) => (other !== depth || compares) && earlier.overlaps(scopes))
   }
 
   #needsCopy(op: Operation, scopes: readonly Scope[]): boolean {
