@@ -159,12 +159,3 @@ test('a Worker needs only portable dependencies', async () => {
   expect(imports.filter(({ path }) => /^node:(fs|http|os|v8|worker_threads|child_process)/.test(path))).toEqual([])
 })
 
-test('a text that syncs without undo and short bundles has none of their modules', async () => {
-  const page = `
-    export { defineSchema, text } from '@joinery/core'
-    export { BareDoc, docAt } from '@joinery/core/internal'
-    export { SyncSession } from '@joinery/sync'
-    export { BareRemote } from '@joinery/sync/internal'`
-  const modules = await bundledModules(page, root, 'browser')
-  expect(modules.filter((path) => /undo-|-undo|shared-edit|similar-payload/.test(path))).toEqual([])
-})

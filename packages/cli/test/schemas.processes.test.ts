@@ -83,7 +83,13 @@ test('`migrate` ends with the cause at a server of an earlier release', async ()
   )
   new WebSocketServer({ server }).on('connection', (socket) => {
     socket.send(
-      encodeFrame({ kind: 'goodbye', code: 'unsupported_version', message: '', retryAfterMs: 0, windowMs: 0 }),
+      encodeFrame({
+        kind: 'goodbye',
+        code: 'unsupported_version',
+        message: 'expected protocol version 1 to 10',
+        retryAfterMs: 0,
+        windowMs: 0,
+      }),
     )
     socket.close(1008)
   })
