@@ -13,6 +13,7 @@ import { createSyncServer } from '@joinery/server'
 import { freePort } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
+import { discard } from '../../packages/client/test/support/discard.ts'
 import { codeBlocks, readGuide } from '../vitest/guides.ts'
 
 const run = promisify(execFile)
@@ -120,7 +121,7 @@ test.each([
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const open = async (nodeId: string) => {
     const client = createClient({ url, tenant: 'home', nodeId, openSocket: (to) => new WebSocket(to) as never })
-    onTestFinished(() => client.close())
+    onTestFinished(() => discard(client))
     const doc = client.open('post', defineSchema({ locked: lww<boolean>(), comments: orMap(lww<string>()) }))
     await doc.loaded
     return doc

@@ -14,7 +14,7 @@ const INSTALL_MS = 600_000
 /** What is only installed by those who import the entries that need it. */
 const PEERS = [
   ...['@codemirror/state@6', '@codemirror/view@6', 'prosemirror-model@1', 'prosemirror-state@1', 'prosemirror-view@1'],
-  ...['@tiptap/core@3', '@tiptap/pm@3', 'fast-check@4', 'mqtt@5', 'vue@3'],
+  ...['@tiptap/core@3', '@tiptap/pm@3', 'fast-check@5', 'mqtt@5', 'vue@3'],
 ]
 const TYPES = ['@types/node@26', '@types/react@19', '@types/ws@8']
 
@@ -69,13 +69,13 @@ test('strict TypeScript takes the types of every entry, declarations checked', a
   writeFileSync(join(app, 'page.ts'), inPages.map((entry, i) => `export * as e${i} from '${entry}'\n`).join(''))
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
   const check = (...flags: string[]) =>
-    run(process.execPath, [tsc, '--strict', '--noEmit', '--target', 'es2022', ...flags], { cwd: app }).then(
+    run(process.execPath, [tsc, '--strict', '--noEmit', '--target', 'es2025', ...flags], { cwd: app }).then(
       ({ stdout }) => stdout,
       ({ stdout }: { stdout: string }) => stdout,
     )
-  const inNode = ['--lib', 'es2023,dom,dom.iterable,esnext.disposable', '--types', 'node', 'every.ts']
+  const inNode = ['--lib', 'es2025,dom,dom.iterable,esnext.disposable', '--types', 'node', 'every.ts']
   expect(await check('--module', 'nodenext', ...inNode)).toBe('')
   expect(await check('--module', 'esnext', '--moduleResolution', 'bundler', ...inNode)).toBe('')
-  const inPage = ['--module', 'esnext', '--moduleResolution', 'bundler', '--lib', 'es2022,dom,dom.iterable']
+  const inPage = ['--module', 'esnext', '--moduleResolution', 'bundler', '--lib', 'es2025,dom,dom.iterable']
   expect(await check(...inPage, '--types', 'react', 'page.ts')).toBe('')
 })

@@ -103,7 +103,6 @@ describe('programs', () => {
     'docs/guides/modelling.md',
     'docs/guides/rich-text.md',
     'docs/reference/client.md',
-    'docs/reference/provisional.md',
   ])('those of %s print what it says', async (page) => {
     const programs = codeBlocks(page, 'js').filter((program) => !isSetup(program))
     const outputs = codeBlocks(page, 'text')

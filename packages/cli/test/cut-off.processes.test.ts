@@ -13,6 +13,7 @@ import { defineSchema, list } from '@joinery/core'
 import { createDatabase, freePort } from '@joinery/test-servers'
 import { SignJWT } from 'jose'
 import { expect, onTestFinished, test } from 'vitest'
+import { discard } from '../../client/test/support/discard.ts'
 import { type Serving, serve, temporaryDirectory } from './joinery.ts'
 
 const SECRET = 'a secret of at least thirty-two bytes'
@@ -63,7 +64,7 @@ async function signIn({ url }: Serving, sub: string) {
     .setProtectedHeader({ alg: 'HS256' })
     .sign(Buffer.from(SECRET))
   const client = createClient({ url, tenant: 'acme', nodeId: sub, auth: async () => token, openSocket })
-  onTestFinished(() => client.close())
+  onTestFinished(() => discard(client))
   // Each server is the home of some of them.
   const docs = Array.from({ length: 8 }, (_, n) => client.open(`plan-${n}`, schema))
   await Promise.all(docs.map(({ loaded }) => loaded))

@@ -2,6 +2,7 @@
 import { defineSchema, list } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { pace } from '../../../../scripts/vitest/pace.ts'
+import { discard } from '../../../client/test/support/discard.ts'
 import { seededRandom } from '../../../testing/src/random.ts'
 import { startTenants } from './tenants.ts'
 
@@ -41,7 +42,7 @@ test('SIGKILL and eviction at random lose nothing that was acknowledged', async 
     else expect((await call('GET', 'acme/healthz', undefined, { 'X-Evict': '1' })).status).toBe(503)
     // The clients must not return: they would restore what the server had lost, and hide the loss.
     load.abort()
-    await Promise.all([...clients.map((each) => each.close()), writers])
+    await Promise.all([...clients.map(discard), writers])
     if (isKilled) await workerd.restart()
     const stored = ((await read('shared')) as { value: { items: string[] } }).value.items
     const distinct = new Set(stored)

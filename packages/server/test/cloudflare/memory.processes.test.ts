@@ -56,6 +56,7 @@ test.each(isSoak ? kinds : kinds.slice(0, 2))('a document full of %s works after
   let changes = 0
   const addStep = (root: Open['root']) => range(step).map((i) => add(root, changes * step + i))
   while ((await edit(doc, addStep)) === undefined) changes += 1
+  await doc.refused.discard()
   await doc.close()
   const file = `acme/v1/docs/a/files/${createHash('sha256').update('unused').digest('hex')}`
   await call('PUT', file, Buffer.from('unused'), { 'Content-Type': 'text/plain' })

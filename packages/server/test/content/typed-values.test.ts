@@ -92,12 +92,13 @@ describe.each(Object.entries(PARENTS))('in a %s', (parent, [around, wrap, steps]
   })
 })
 
-test('a number that a patch adds beside a counter is a plain value, as in 0.2.0', async () => {
+test('a number that a patch adds beside a counter is a counter', async () => {
   const at = new Requests({ m: orMap(), n: orMap() }, ({ m, n }) => {
     for (const map of [m, n]) map.open('views', pnCounter()).increment()
   })
   await at.send([merge(['m'], { limit: 5 }), patch(['n'], add('/limit', 6))])
-  expect([at.device.root.m.getLww('limit'), at.device.root.n.getLww('limit')]).toEqual([5, 6])
+  const { m, n } = at.device.root
+  expect([m, n].map((map) => map.get('limit', pnCounter())?.value)).toEqual([5, 6])
 })
 
 test('a patch lowers a counter in a list that only grows', async () => {
@@ -123,12 +124,13 @@ test('a patch changes a counter by as much as its author has, and writes over on
 })
 
 test.each(Object.entries(PARENTS).filter(([, [, wrap]]) => !isObject(wrap(1))))(
-  'a patch can write any JSON over a %s',
+  'a merge cannot write other JSON over a %s of counters',
   async (_, [around, wrap]) => {
-    for (const a of [wrap('many'), [1, 1], { b: 1 }]) {
+    for (const a of [wrap('many'), 'many']) {
       const at = new Requests({ m: orMap(around(pnCounter())) }, ({ m }) => m.set('a', wrap(1) as never))
-      await at.send([merge(['m'], { a })])
-      expect(at.server.toJSON()).toEqual({ m: { a } })
+      const before = at.server.toJSON()
+      await expect(at.send([merge(['m'], { a })])).rejects.toMatchObject({ code: 'VALUE_INVALID' })
+      expect(at.server.toJSON()).toEqual(before)
     }
   },
 )
