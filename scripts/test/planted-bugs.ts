@@ -146,7 +146,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'writer-brings-back-a-missing-document': {
     file: 'packages/server/src/documents/recovery.ts',
-    find: 'owns ?? isOnlyAuthor',
+    find: 'owns || authors.length === 0',
     replace: 'true',
   },
   'restored-server-lacks-a-file': {

@@ -97,8 +97,10 @@ test('a number that a patch adds beside a counter is a counter', async () => {
     for (const map of [m, n]) map.open('views', pnCounter()).increment()
   })
   await at.send([merge(['m'], { limit: 5 }), patch(['n'], add('/limit', 6))])
-  const { m, n } = at.device.root
-  expect([m, n].map((map) => map.get('limit', pnCounter())?.value)).toEqual([5, 6])
+  at.edit(({ m, n }) => {
+    for (const map of [m, n]) map.open('limit', pnCounter()).increment()
+  })
+  expect(at.device.toJSON()).toMatchObject({ m: { limit: 6 }, n: { limit: 7 } })
 })
 
 test('a patch lowers a counter in a list that only grows', async () => {

@@ -88,7 +88,7 @@ export const historicalBugs: readonly HistoricalBug[] = [
     system: 'Akka Distributed Data (`Delete`)',
     what: 'A deletion removes concurrent writes by others.',
     file: `${replication}/documents/peer-deletions.ts`,
-    find: 'if (document !== undefined && !hadSeen(tombstone, document.chain())) {',
+    find: 'if (document !== undefined && hasUnseenEdits(document, tombstone)) {',
     replace: 'if (document === undefined && tombstone === undefined) {',
     history: { seed: 1, scenario: 'partition' },
   },
