@@ -32,7 +32,6 @@ export const selection: Readonly<Record<string, Readonly<Record<string, string>>
   'live/access': {},
   'live/client-tokens': {
     'a renewed token that is too long': "expects the header limit of Node's server",
-    'for a server of version': NO_SERVER,
   },
   'live/collections': { 'is reviewed on request': REVIEW },
   'live/compression': {},
@@ -60,7 +59,7 @@ export const selection: Readonly<Record<string, Readonly<Record<string, string>>
   },
   'live/invitations': { 'kept in the store': STORE },
   'live/limited-keys': {},
-  'live/list-order': { 'cannot sort by locale': INSIDE },
+  'live/list-order': {},
   'live/list-own-edits': {},
   'live/list-pages': {},
   'live/list-stale-copies': {},
