@@ -42,7 +42,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#copy = new LocalCopy(options)
     this.#stashed = new StashedEdits(this.#copy)
     this.#copy.onVoided = (edits) => {
-      this.#stashed.takeVoided(edits)
+      void this.#stashed.stash(edits)
       options.onStatus()
     }
     this.#subscription = new Subscription(options, this.#copy, {
@@ -169,7 +169,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (refusal && pending.length > 0) throw refusedError(refusal)
     await waiters.until(this.#copy.own.at(-1)?.order)
     await this.#copy.repaired(() => this.#persistence?.flushOrSend())
-    waiters.report(this.#stashed.edits[0])
+    // The server has stored a change that edits purged content, and the rest of that change has taken effect.
+    waiters.report(this.#stashed.edits.find(({ code }) => code !== 'purged'))
   }
 
   /** Called when the server has nothing more to send. */

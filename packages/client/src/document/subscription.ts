@@ -235,7 +235,7 @@ export class Subscription<S extends FieldSpecs> {
     const edited = copy.load(bytes, there.actor)
     for (const part of base) edited.apply(part)
     const { change, voided } = makeRepair(edited, false)
-    if (voided.length > 0) this.#parts.stashed.takeVoided(voided)
+    if (voided.length > 0) void this.#parts.stashed.stash(voided)
     return change ? [localChange(change, copy.nextOrder(), 'made')] : []
   }
 

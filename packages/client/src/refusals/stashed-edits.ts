@@ -17,12 +17,6 @@ export class StashedEdits<S extends FieldSpecs> {
     this.#copy = copy
   }
 
-  /** Stashes edits that the server takes but that have no effect, and rejects those who wait for them. */
-  takeVoided(edits: readonly StashedEdit[]): void {
-    void this.stash(edits)
-    this.#copy.waiters.rejectStashed(refusedError(edits[0]))
-  }
-
   /** Replaces the stashed edits in memory. */
   resume(stashed: readonly StashedEdit[]): void {
     this.#add(stashed, [])

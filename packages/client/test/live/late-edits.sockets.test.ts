@@ -127,7 +127,8 @@ test('a late edit of a permanently deleted record is refused, until it is discar
   await office.saved()
   line.restore()
   device.connectNow()
-  await expect(doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  await doc.saved()
+  expect(doc.status).toMatchObject({ refused: 1, lastError: { code: 'CLIENT_REFUSED' } })
   const refused = [{ code: 'purged', patches: [{ value: { body: ' 42', votes: 1 } }] }]
   expect([doc.refused.list, pageOf(doc)]).toMatchObject([refused, undefined])
   await device.close()
