@@ -158,4 +158,3 @@ test('a Worker needs only portable dependencies', async () => {
   expect(packagesOf(Object.keys(inputs))).toEqual(['hono', 'joinery', 'jose', 'zod'])
   expect(imports.filter(({ path }) => /^node:(fs|http|os|v8|worker_threads|child_process)/.test(path))).toEqual([])
 })
-

@@ -2,7 +2,7 @@
 /** What an operation does depends neither on unrelated operations of its request, nor on unrelated edits of others. */
 import { type JsonValue, json, list, lww, orMap, orSet, pnCounter, richText, struct, text, tree } from '@joinery/core'
 import { fromMarkdown } from '@joinery/prosemirror/markdown'
-import { type Operation, OperationError } from '@joinery/sync'
+import { OperationError } from '@joinery/sync'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import type { Operation } from '../../src/types.ts'
