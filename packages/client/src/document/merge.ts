@@ -6,7 +6,7 @@ import { carry, updatesSince } from '../local/carry.ts'
 import type { LoadedReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
-import type { StashedEdit } from '../local/records.ts'
+import { isRemoved, type StashedEdit } from '../local/records.ts'
 import { baseOf, type ReplicaState } from '../local/replica-state.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { describeEdits } from '../refusals/describe-edits.ts'
@@ -55,7 +55,9 @@ export function mergeStored<S extends FieldSpecs>(
   const repeated = copy.extension?.repeat(own, loaded.parts)
   const edits = [
     ...(repeated?.changes ?? own),
-    ...left.filter((edit) => !stashedIds.has(editIdOf(edit)) && !ownIds.has(editIdOf(edit))),
+    ...left.filter(
+      (edit) => !stashedIds.has(editIdOf(edit)) && !ownIds.has(editIdOf(edit)) && !isRemoved(loaded.found, edit),
+    ),
   ]
 
   const isContinued = (cause !== 'replaced' || loaded.head) && !showsOnlySeed(logged.doc)

@@ -343,7 +343,15 @@ export class LocalCopy<S extends FieldSpecs> {
         this.#writeAhead(state)
         resolve()
       }
-      log?.restart({ base, pending: [...pending], position, stashed, onWritten, onQueued })
+      log?.restart({
+        base,
+        pending: [...pending],
+        replaced: [...this.logged.pending, ...before],
+        position,
+        stashed,
+        onWritten,
+        onQueued,
+      })
     })
     this.retryNow()
     this.enter(state, isWritten)

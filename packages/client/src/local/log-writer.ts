@@ -13,7 +13,7 @@ import { OWN, writePosition } from './stored-log.ts'
 import { type WriteContext, WriteLoop } from './write-loop.ts'
 
 interface LoggedState {
-  readonly doc: { readonly incarnation: string }
+  readonly doc: { readonly incarnation: string; known(actor: ActorId): number }
   readonly actor: { readonly id: ActorId }
   readonly pending: readonly LocalChange[]
 }
@@ -35,6 +35,8 @@ interface LogSource {
 interface Replacement {
   readonly base: readonly Uint8Array[]
   readonly pending: readonly LocalChange[]
+  /** The pending changes of the states that it replaces. */
+  readonly replaced: readonly LocalChange[]
   readonly position: Position | undefined
   readonly stashed?: readonly StashedEdit[] | undefined
   readonly onWritten: () => void
@@ -49,6 +51,9 @@ interface Stashing {
 
 /** Calls `write` while no other tab can, once the replica has everything that is stored. */
 type Exclusively = (write: (stored: StoredDocument, epoch: string) => Promise<void>) => Promise<void>
+
+/** Only recent replacements matter, since browsers flush `localStorage` within seconds. */
+const REMOVED_ACTORS_MAX = 16
 
 const entryOf = ({ bytes }: LocalChange): NewEntry => ({ change: bytes, attributes: OWN })
 
@@ -228,10 +233,14 @@ export class LogWriter {
   }
 
   async #replace(stored: StoredDocument, epoch: string, replacement: Replacement): Promise<void> {
-    const { pending, stashed } = replacement
+    const { pending, replaced, stashed } = replacement
     const { state } = this.#copy
     const entries = [...baseEntriesOf(replacement), ...pending.map(entryOf)]
-    const record = { ...this.#compose(stored, epoch), stored: 0, former: [], timed: true }
+    const counters = { ...stored.record?.removed }
+    for (const { actor, last } of replaced) counters[actor] = Math.max(last, counters[actor] ?? 0)
+    const gone = Object.entries(counters).filter(([actor, last]) => state.doc.known(actor as ActorId) < last)
+    const removed = Object.fromEntries(gone.slice(-REMOVED_ACTORS_MAX))
+    const record = { ...this.#compose(stored, epoch), stored: 0, former: [], timed: true, removed }
     if (stashed?.length) await stored.stash(stored.generation, stashed)
     await stored.replace(state.doc.incarnation, entries, record, () => {
       if (this.replacement === replacement) this.replacement = undefined

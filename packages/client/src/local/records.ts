@@ -32,6 +32,8 @@ export interface DocRecord extends DocFacts, Required<StoredActor> {
   /** The generation of the stored copy, incremented when it is replaced. Other generations are obsolete. */
   readonly generation: number
   readonly former: readonly StoredActor[]
+  /** By actor, the last pending change that a replacement has removed. */
+  readonly removed?: Readonly<Record<ActorId, number>>
   /** Changes whenever the stashed edits do. Stored names call them "parked". */
   readonly parked?: string | undefined
 }
@@ -43,6 +45,11 @@ export function actorsOf(record: DocRecord | undefined): readonly StoredActor[] 
 /** Returns the highest counter of an actor that the server is known to have stored. */
 export function storedOf(record: DocRecord | undefined, actor: ActorId): number {
   return (record?.actor === actor ? record : record?.former.find((each) => each.actor === actor))?.stored ?? 0
+}
+
+/** Whether a replacement has removed a change. A power cut can bring it back into the write-ahead log. */
+export function isRemoved(record: DocRecord | undefined, { actor, last }: { actor: ActorId; last: number }): boolean {
+  return last <= (record?.removed?.[actor] ?? 0)
 }
 
 /** A refused edit as it is stored and exported. */
