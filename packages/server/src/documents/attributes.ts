@@ -29,6 +29,8 @@ export interface DocumentAttributes {
   readonly predecessors?: readonly string[] | undefined
   /** The last version before the latest repair. Clients cannot resume from this version or an earlier one. */
   readonly repairedAt?: number
+  /** The greatest version that a repair has given to changes whose own versions were lost. They may be older. */
+  readonly arrivedBy?: number
   /** Identifies the latest data loss: the version before the repair, or the time of recovery. See `successor.ts`. */
   readonly lossAt?: number | undefined
   /** The roles that the document grants. Every change is a log entry. Absent only in data of 0.4.0 or earlier. */

@@ -190,7 +190,10 @@ export class DamagedDocuments {
   }
 
   /** Stores a rebuilt document, within `withRebuilt`. Resolves to false if too little of it survives. */
-  async repair({ remains, ...kept }: Rebuilt, how: Pick<Repair, 'node' | 'arrived' | 'closed'>): Promise<boolean> {
+  async repair(
+    { remains, ...kept }: Rebuilt,
+    how: Pick<Repair, 'node' | 'arrived' | 'arrivedBy' | 'closed'>,
+  ): Promise<boolean> {
     const { store, registry, nowMs, observer, hooks, onWarning } = this.#options
     const { key } = remains
     const head = await repair(store, remains, { ...kept, ...how, nowMs: nowMs() })

@@ -100,9 +100,10 @@ export class DeviceRepairs {
     const described = head ?? rebuilt.knownHead
     const lost = described ? this.#lostInRestore(described, content, arrived) : []
     // The clients of a restored store have never seen what the restore lost.
-    noteArrivals(content, arrived, lost.length > 0 ? remains.version + 1 : lostBy(remains))
+    const arrivedBy = lost.length > 0 ? remains.version + 1 : lostBy(remains)
+    noteArrivals(content, arrived, arrivedBy)
     const closed = described && this.#closing(described, submission, { content, lost })
-    const run = () => this.#damaged.repair(rebuilt, { arrived, closed, node: principal.node })
+    const run = () => this.#damaged.repair(rebuilt, { arrived, arrivedBy, closed, node: principal.node })
     const entry = closed && entryBy(principal, { event: 'document closed', document: key.id, grants: closed.access })
     await (entry ? audited(audit, entry, run) : run())
   }

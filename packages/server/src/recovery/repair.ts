@@ -38,6 +38,8 @@ export interface Repair {
   readonly content: Pick<Salvage, 'doc' | 'arrivals' | 'isComplete'> | undefined
   /** The dots recovered from a device. */
   readonly arrived?: readonly Arrived[]
+  /** The version given to those of them whose own versions are lost. */
+  readonly arrivedBy?: number
   /** Replaces the document's grants, if they may be outdated. */
   readonly closed?: Closed | undefined
   /** The node id to record in the log entry. */
@@ -59,7 +61,12 @@ export async function repair(store: Store, remains: Remains, how: Repair): Promi
     head === undefined ? closedAttributes(remains, content.doc) : { ...documentAttributes(head), ...how.closed }
   // A device may have restored only part of the data, and a damaged head may have recorded an earlier loss.
   const isLossless = content.isComplete && head !== undefined
-  const attributes = writeDocumentAttributes({ ...described, repairedAt, ...(!isLossless && { lossAt: repairedAt }) })
+  const attributes = writeDocumentAttributes({
+    ...described,
+    repairedAt,
+    ...(how.arrivedBy && { arrivedBy: Math.max(how.arrivedBy, described.arrivedBy ?? 0) }),
+    ...(!isLossless && { lossAt: repairedAt }),
+  })
   const version = repairedAt + 1
   const { incarnation } = content.doc
   const bytes = content.doc.snapshot()

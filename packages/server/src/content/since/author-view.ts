@@ -4,6 +4,7 @@
  */
 import { type Container, counterpart, type Doc, type Observed, type Rga, type Text } from '@joinery/core'
 import { IdList, type SeenIds } from '@joinery/sync'
+import { documentAttributes } from '../../documents/attributes.ts'
 import type { ExistingDocument } from '../../documents/loaded-document.ts'
 import type { PastStates } from '../../documents/past-states.ts'
 import { ServerError } from '../../errors.ts'
@@ -50,15 +51,15 @@ export async function authorView(
   since: number,
   request: Request,
 ): Promise<AuthorView> {
-  const { head, doc, arrivals } = existing
+  const { head, doc } = existing
   if (since === 0 || since >= head.version) return PRESENT
   const branch = request.branch === undefined ? undefined : await branches.open(existing, request.branch, since)
   if (request.branch !== undefined && branch === undefined) return PRESENT
   const setsValue = (op: Operation): boolean => setsContainer(targetOf(doc, request.type, op), innermost(op))
   const isNeeded = !branch && (needsPast(request) || request.ops.some(setsValue))
   const past = isNeeded ? (await pasts.at(head, since))?.doc : branch?.seen
-  const saw: Observed['sees'] = (dot) =>
-    branch?.seen ? dot.counter <= branch.seen.known(dot.actor) : arrivals.versionOf(dot) <= since
+  const hadArrived = arrivedAt(existing, since)
+  const saw: Observed['sees'] = (dot) => (branch?.seen ? dot.counter <= branch.seen.known(dot.actor) : hadArrived(dot))
   const isMergeable = past !== undefined && !hasMigrationBeyond(doc, past)
   const parts = isMergeable ? plan(doc, past, request.type, request.ops) : []
   const unaffected = isMergeable ? undefined : unaffectedOf(request, doc, past, saw)
@@ -90,6 +91,21 @@ export async function authorView(
       if (past === undefined) return setsValue(op) ? { newer: op } : { rest: op }
       return splitNewer({ present: doc, past, seen: copy?.doc ?? past }, request.type, op)
     },
+  }
+}
+
+/**
+ * Returns a test for the dots that the server had at `since`. A dot that seems newer may have been lost and brought
+ * back since then, in which case the test throws `SINCE_COMPACTED`.
+ */
+function arrivedAt({ head, arrivals }: ExistingDocument, since: number): Observed['sees'] {
+  const { repairedAt = 0, lossAt = 0, arrivedBy = 0 } = documentAttributes(head)
+  // After a recovery, `lossAt` is a time.
+  const lostAt = Math.min(lossAt, repairedAt)
+  return (dot) => {
+    const version = arrivals.versionOf(dot)
+    const mayBeOlder = version <= arrivedBy || (since <= lostAt && lostAt < version)
+    return version <= since || (mayBeOlder && refuseCompacted())
   }
 }
 
