@@ -47,6 +47,8 @@ export async function damageDevice(world: World, { device }: Page, { choices }: 
   const [pages, part, { contents }] = [world.pagesOf(device), choose(PARTS, choices[0])!, device.disk]
   for (const page of pages) page.crash()
   device.repairStorage()
+  // A page opens nothing until the server has accepted its credentials.
+  world.server.expired.delete(device.user)
   for (const key of contents.keysOf(TENANT)) contents.damage(key, part, choices[1])
   const hasForgotten = await (await world.open(device)).forgetIfDamaged()
   if (hasForgotten) for (const edit of world.ledger.editsOf(device.name)) edit.loseLocalCopy()

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { command, ROOT } from './joinery.ts'
 
-
 const underNode = (version: string, name: string) => {
   const versions = `Object.defineProperty(process,'versions',{value:{...process.versions,node:'${version}'}})`
   const before = ['--import', `data:text/javascript,${encodeURIComponent(versions)}`]

@@ -84,14 +84,15 @@ function passedMarks({ intentions }: Ledger, mark: Mark, then: Content, now: Con
   return isMoved(mark) ? [] : others.filter((other) => follows(then, other) !== follows(now, other))
 }
 
-/** A mark must stay if everyone who removed it has restored it. */
+/** A mark must stay if each removal was taken back by its author. Two tabs of a device may each have removed it. */
 function mustStay({ edit, events }: Intention): boolean {
-  const removers = new Set<string>()
+  const removers: string[] = []
   for (const { effect, edit: later } of events) {
-    if (effect === 'remove') removers.add(later.author)
-    if (effect === 'restore' && !later.isExcused) removers.delete(later.author)
+    const at = removers.indexOf(later.author)
+    if (effect === 'remove') removers.push(later.author)
+    if (effect === 'restore' && !later.isExcused && at >= 0) removers.splice(at, 1)
   }
-  return !edit.isExcused && removers.size === 0
+  return !edit.isExcused && removers.length === 0
 }
 
 /** Returns the removals that require a mark to be absent: their authors have made no later undo. */
