@@ -41,7 +41,7 @@ function start() {
   receive(first)
   const send = async (ops: readonly Operation[]) => {
     const sources = { loadConverters, pasts: { at: async () => ({ doc: past }) } } as never
-    const existing = { head: { version }, doc: server, arrivals } as ExistingDocument
+    const existing = { head: { version, attributes: '{}' }, doc: server, arrivals } as ExistingDocument
     const view = await prepare(sources, existing, { type: 'doc', ops, since: { version: 1 } } as OpsRequest)
     return ops.flatMap((op) => entriesOf(caller, server, { type: 'doc', op, view }, moment))
   }

@@ -51,7 +51,11 @@ export class Requests<S extends FieldSpecs> {
   async send(ops: readonly Operation[], since = 0): Promise<void> {
     const at = async () => (since < this.#compactedVersion ? undefined : { doc: this.#at(since) })
     const sources = { loadConverters, pasts: { at } } as never
-    const existing = { head: { version: this.#log.length }, doc: this.server, arrivals: this.#arrivals }
+    const existing = {
+      head: { version: this.#log.length, attributes: '{}' },
+      doc: this.server,
+      arrivals: this.#arrivals,
+    }
     const sent = { type: 'doc', ops, since: { version: since } } as OpsRequest
     const view = await prepare(sources, existing as ExistingDocument, sent)
     const entries = ops.flatMap((op) => entriesOf(caller, this.server, { type: 'doc', op, view }, moment))

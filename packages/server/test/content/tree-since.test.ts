@@ -37,7 +37,7 @@ async function send(changes: readonly [Uint8Array, Uint8Array], op: Operation): 
   }
   const [doc, past] = [Doc.load(changes, { actor: actor('server') }), Doc.load(changes[0], { actor: actor('past') })]
   const sources = { loadConverters, pasts: { at: async () => ({ doc: past }) } } as never
-  const existing = { head: { version: 2 }, doc, arrivals } as ExistingDocument
+  const existing = { head: { version: 2, attributes: '{}' }, doc, arrivals } as ExistingDocument
   const view = await prepare(sources, existing, { type: 'doc', ops: [op], since: { version: 1 } } as OpsRequest)
   return entriesOf(caller, doc, { type: 'doc', op, view }, moment).map(({ change }) => change)
 }
