@@ -68,7 +68,14 @@ async function openLog(store: Store, { limits, host = fakeHost(), onError }: Wri
     source.doc.incarnation = incarnation
     source.pending = texts.map(changeOf)
     writer.mark({ storedAtMs })
-    writer.restart({ base: [], pending: [...source.pending], position: undefined, stashed: [stashed], onWritten() {} })
+    writer.restart({
+      base: [],
+      pending: [...source.pending],
+      replaced: [],
+      position: undefined,
+      stashed: [stashed],
+      onWritten() {},
+    })
     return writer.write()
   }
   const read = async () => (await readStored(store, documentKey('acme', 'doc', stored.generation)))?.content
