@@ -99,12 +99,13 @@ class RunningCatalog implements Catalog {
   readonly #conflicts: Conflicts
   readonly #combiners: readonly Combiner[]
   readonly #gatherer: Gatherer
-  readonly #rescues = new Rescues()
+  readonly #rescues: Rescues
   readonly #listeners = new Set<(news: CatalogNews) => void>()
 
   constructor({ node, table, consumers, limits, store, scheduler, wallMs }: RunningOptions) {
     this.node = node
     this.limits = limits
+    this.#rescues = new Rescues(node)
     this.#table = table
     const combiners = Object.values(table.ofKind).map((entries) => new Combiner(entries, scheduler))
     this.#combiners = combiners
@@ -119,8 +120,10 @@ class RunningCatalog implements Catalog {
     this.#gatherer = gatherer
     const stored = storedDocuments(node)
     const isHeld = (shard: Shard): boolean => gatherer.holds(documentOf(shard))
-    const restore = (survivors: readonly Survivor[]): void =>
-      this.#rescues.start(survivors.map((each) => () => this.#edit(shardOf(each), (doc) => restoreEntry(doc, each))))
+    const restore = (survivors: readonly Survivor[]): void => {
+      for (const each of survivors)
+        this.#rescues.start(() => this.#edit(shardOf(each), (doc) => restoreEntry(doc, each)))
+    }
     const parts = { node, stored, isHeld, table, values, scheduler, restore }
     this.#documents = new ShardDocuments(parts, (entries, origin) => {
       for (const listener of this.#listeners) listener({ entries, origin })
@@ -253,7 +256,7 @@ class RunningCatalog implements Catalog {
   async stop(options?: StopOptions): Promise<void> {
     for (const combiner of this.#combiners) combiner.stop()
     operationsOf(this).follower.stop()
-    await this.#rescues.settled()
+    await this.#rescues.stop()
     await this.#documents.stop()
     await this.node.stop(options)
     this.#listeners.clear()

@@ -52,7 +52,7 @@ export class LifeCycle {
     this.#running = undefined
     running?.operations.stop()
     running?.end()
-    await running?.survivors.settled()
+    await running?.survivors.stop()
     await running?.node.stop({ leave, force: true })
   }
 

@@ -1,5 +1,5 @@
 import { memoryStore } from '@joinery/storage/memory'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { runningOf } from '../src/cluster.ts'
 import type { Cluster } from '../src/index.ts'
 import { assign } from '../src/view/assignments.ts'
@@ -45,6 +45,21 @@ test('machines whose updates beat their removal keep fields, tags and assignment
     expect(IDS.map((id) => cluster.getVm(id))).toMatchObject(IDS.map(() => whole))
     expect(cluster.conflicts()).toEqual([])
   }
+})
+
+test('a machine is made whole although the first attempt fails, and nothing else changes', async () => {
+  const all = await merged(addVms, async (a, b) => {
+    await b.updateVm('vm-0', { status: 'stopped' })
+    await a.removeVm('vm-0')
+    const { node } = runningOf(b)
+    const edit = node.edit.bind(node)
+    const busy = vi.spyOn(node, 'edit').mockImplementation((document, ...rest) => {
+      if (!document.includes('vms')) return edit(document, ...rest)
+      busy.mockRestore()
+      return Promise.reject(new Error('overloaded'))
+    })
+  })
+  await expect.poll(() => all.map((each) => each.getVm('vm-0')?.cpuCores), { timeout: 10_000 }).toEqual([4, 4, 4])
 })
 
 test('a concurrent update brings back no field, tag or assignment that was cleared', async () => {

@@ -4,6 +4,8 @@
  */
 import { type JsonValue, type OrMap, replicaOf, type SchemaDoc } from '@joinery/core'
 import { FALLBACK } from '@joinery/core/internal'
+import { internalsOf } from './node-parts.ts'
+import type { JoineryNode, NodeOptions } from './types.ts'
 
 /** Whether one of the rows has a write by this node. */
 export function hasOwnWrite(doc: SchemaDoc, map: OrMap, keys: readonly string[]): boolean {
@@ -22,30 +24,49 @@ export function restoreRow(map: OrMap, [key, value]: readonly [string, JsonValue
 /** An edit that restores the rows of one record. */
 export type Rescue = () => Promise<unknown>
 
-/** Runs rescues, and repeats those that fail. */
-export class Rescues {
-  readonly #failed: Rescue[] = []
-  readonly #running = new Set<Promise<void>>()
+const RETRY_MS = 1_000
 
-  /** Call for each remote change. */
-  start(rescues: readonly Rescue[]): void {
-    for (const rescue of [...this.#failed.splice(0), ...rescues]) {
-      const running = this.#run(rescue).finally(() => this.#running.delete(running))
-      this.#running.add(running)
-    }
+/** Runs rescues, and repeats those that fail, as when the node is overloaded or has no space. */
+export class Rescues {
+  readonly #options: Pick<NodeOptions, 'scheduler' | 'observer'>
+  readonly #running = new Set<Promise<void>>()
+  readonly #retries = new Set<() => void>()
+  #isStopped = false
+
+  constructor(node: JoineryNode) {
+    this.#options = internalsOf(node).parts.options
   }
 
-  async #run(rescue: Rescue): Promise<void> {
-    try {
-      await rescue()
-    } catch {
-      // The node may be overloaded or have no space. The next remote change tries again.
-      this.#failed.push(rescue)
-    }
+  start(rescue: Rescue, isRetry = false): void {
+    const running = rescue()
+      .then(
+        () => {},
+        (error: unknown) => {
+          if (!isRetry) this.#options.observer?.storeFailed?.(error)
+          this.#retryLater(rescue)
+        },
+      )
+      .finally(() => this.#running.delete(running))
+    this.#running.add(running)
+  }
+
+  #retryLater(rescue: Rescue): void {
+    if (this.#isStopped) return
+    const cancel = this.#options.scheduler.after(RETRY_MS, () => {
+      this.#retries.delete(cancel)
+      this.start(rescue, true)
+    })
+    this.#retries.add(cancel)
   }
 
   /** Resolves when the rescues that have started have ended. */
   async settled(): Promise<void> {
     await Promise.all(this.#running)
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    for (const cancel of this.#retries) cancel()
+    await this.settled()
   }
 }

@@ -7,16 +7,17 @@ import { fieldKey } from '../model/field-keys.ts'
 import { fieldsOf, type Records, type Removal, type Row } from './records.ts'
 
 export class Survivors {
-  readonly #node: Pick<JoineryNode, 'edit'>
-  readonly #rescues = new Rescues()
+  readonly #node: JoineryNode
+  readonly #rescues: Rescues
   // A machine and its assignment are in different documents, so their removals arrive in either order.
   /** The machines that have been restored while they still had an assignment. */
   readonly #restored = new Set<string>()
   /** The removed assignments of machines that are still there, with the creation time of the machine. */
   readonly #unassigned = new Map<string, readonly [assignment: Removal, createdAt: unknown]>()
 
-  constructor(node: Pick<JoineryNode, 'edit'>) {
+  constructor(node: JoineryNode) {
     this.#node = node
+    this.#rescues = new Rescues(node)
   }
 
   /** Call for each remote change of nodes or resources. Returns the records that this node restores. */
@@ -53,12 +54,16 @@ export class Survivors {
     const edit = (doc: SchemaDoc, removal: Removal): void => {
       if (isDue(doc, removal)) restoreRows(doc, removal)
     }
-    this.#rescues.start(removals.map((each) => () => this.#node.edit(each.document, (doc) => edit(doc, each))))
+    for (const each of removals) this.#rescues.start(() => this.#node.edit(each.document, (doc) => edit(doc, each)))
   }
 
   /** Resolves when the records that are being restored have been written. */
   async settled(): Promise<void> {
     await this.#rescues.settled()
+  }
+
+  async stop(): Promise<void> {
+    await this.#rescues.stop()
   }
 }
 
