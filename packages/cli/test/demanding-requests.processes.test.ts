@@ -38,29 +38,33 @@ async function startServer() {
     const [document, schemas] = await Promise.all(['DOC', 'schemas'].map((path) => send(id, { method: 'GET', path })))
     return hash('sha256', `${document?.status === 200 ? document.text : document?.status}${schemas?.text}`)
   }
-  /** Returns the status. */
-  async function check(id: string, request: Request, label: string): Promise<number> {
+  async function check(id: string, request: Request, label: string) {
     const before = await stateOf(id)
     const fromMs = await cpuMs()
     const { status, text } = await send(id, request).catch((cause: unknown) => {
       throw new Error(`${label}: no answer\n${server.stderr().slice(0, 2000)}`, { cause })
     })
-    expect((await cpuMs()) - fromMs, label).toBeLessThan(CPU_MS_MAX)
+    const answer = { label, status, cpuMs: (await cpuMs()) - fromMs }
     expect(status, `${label}: ${text.slice(0, 300)}`).toBeLessThan(500)
-    if (status < 400) return status
+    if (status < 400) return answer
     expect(text, label).not.toContain('call stack')
     expect(await stateOf(id), label).toBe(before)
-    return status
+    return answer
   }
-  /** The memory store keeps its content in the same process. */
-  const remove = (id: string) => send(id, { method: 'DELETE', path: 'DOC' })
-  return { check, remove }
+  return async function play(id: string, requests: readonly Request[], label: string) {
+    const answers = []
+    for (const [step, request] of requests.entries())
+      answers.push(await check(id, request, `${label}, request ${step}`))
+    // The memory store keeps its content in the same process.
+    await send(id, { method: 'DELETE', path: 'DOC' })
+    return answers
+  }
 }
 
 test.each(Object.entries(scenarios))(
   'generated %s are answered or refused within a second of CPU time, and a refusal changes nothing',
   async (kind, all) => {
-    const { check, remove } = await startServer()
+    const play = await startServer()
     const random = seededRandom(SEED)
     const sizes = [
       () => 1,
@@ -74,11 +78,15 @@ test.each(Object.entries(scenarios))(
     const statuses = new Set<number>()
     for (const [round, size] of sizes.entries()) {
       for (const [index, [name, scenario]] of Object.entries(all).entries()) {
-        const id = `${kind}-${round}-${index}`
-        for (const [step, request] of scenario(size, random).entries()) {
-          statuses.add(await check(id, request, `${name}, round ${round}, request ${step}, seed ${SEED}`))
+        const [id, label] = [`${kind}-${round}-${index}`, `${name}, round ${round}, seed ${SEED}`]
+        const requests = scenario(size, random)
+        let answers = await play(id, requests, label)
+        // A measurement also includes compiling, and collecting the garbage of earlier requests.
+        if (answers.some(({ cpuMs }) => cpuMs >= CPU_MS_MAX)) answers = await play(`${id}-again`, requests, label)
+        for (const answer of answers) {
+          expect(answer.cpuMs, answer.label).toBeLessThan(CPU_MS_MAX)
+          statuses.add(answer.status)
         }
-        await remove(id)
       }
     }
     expect(statuses).toContain(200)

@@ -10,7 +10,7 @@ import { FAST_PATHS } from '../fast-paths.ts'
 import { readPlainRow } from '../format-2/mark-codec.ts'
 import { type Decoder, type Encoder, emit } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { parseElementId } from '../kernel/lists/element-id.ts'
+import { formatElementIds, parseElementId } from '../kernel/lists/element-id.ts'
 import type { Source } from '../kernel/lists/pending-runs.ts'
 import type { Restored } from '../kernel/lists/restored.ts'
 import { Revocable } from '../kernel/lists/revocable.ts'
@@ -84,9 +84,14 @@ export abstract class TextContent extends Revocable<string> {
    * Throws `CORE_POSITION_INVALID` if the id is unknown or is the first half of a surrogate pair.
    */
   insertAfter(id: string | undefined, text: string): string[] {
+    return formatElementIds(this[$.place].site, this[$.insertBehind](id, text), text.length)
+  }
+
+  /** @internal */
+  override [$.insertBehind](id: string | undefined, text: string): number {
     this.#checkText(text)
     if (id !== undefined) this.#checkBoundary(this.resolveCursor(`<${id}`))
-    return this[$.insertBehind](id, text, text.length)
+    return super[$.insertBehind](id, text, text.length)
   }
 
   #checkText(text: string): void {

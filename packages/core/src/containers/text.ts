@@ -8,7 +8,7 @@ import { candidatesIn, kindOf, REMOVED } from '../format-2/separators.ts'
 import { Spacing } from '../format-2/spacing.ts'
 import type { Decoder, Encoder, Inverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { formatElementId } from '../kernel/lists/element-id.ts'
+import { formatElementId, formatElementIds } from '../kernel/lists/element-id.ts'
 import type { Ids } from '../kernel/lists/runs.ts'
 import { revertSequence } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
@@ -136,10 +136,11 @@ export class Text extends TextContent {
     else this.#insertSeparated(position > 0 ? unitAt(this, position - 1) : undefined, text)
   }
 
-  override insertAfter(id: string | undefined, text: string): string[] {
+  /** @internal */
+  override [$.insertBehind](id: string | undefined, text: string): number {
     const behind = id === undefined ? id : this[$.known](id)
     const isSeparated = this.#mayReplace() && this.#replacesWord(positionAfter(this, behind), text)
-    return isSeparated ? this.#insertSeparated(behind, text) : super.insertAfter(id, text)
+    return isSeparated ? this.#insertSeparated(behind, text) : super[$.insertBehind](id, text)
   }
 
   /** Repeats an insertion with separators if it had them, or would join a word. Otherwise undefined. @internal */
@@ -150,7 +151,8 @@ export class Text extends TextContent {
     if (!isSeparated && !joinsWord(this, positionAfter(this, behind), source, [from, end])) return undefined
     this.#deleted = undefined
     // The author has not seen the word's new neighbours, so a separator may show at once.
-    return this.#spaced().merging(() => this.#insertSeparated(behind, source.slice(from, end)))
+    const first = this.#spaced().merging(() => this.#insertSeparated(behind, source.slice(from, end)))
+    return formatElementIds(this[$.place].site, first, end - from)
   }
 
   #mayReplace(): boolean {
@@ -177,9 +179,9 @@ export class Text extends TextContent {
     return sideOf(this, deleted, false) === position && (!isCorrection || this.#spacing?.opensAt(position) === true)
   }
 
-  #insertSeparated(behind: number | undefined, text: string): string[] {
+  #insertSeparated(behind: number | undefined, text: string): number {
     this[$.touch]()
-    return super.insertAfter(formatElementId(this[$.place].site, this.#spaced().addPair(behind)), text)
+    return super[$.insertBehind](formatElementId(this[$.place].site, this.#spaced().addPair(behind)), text)
   }
 
   /** @internal */

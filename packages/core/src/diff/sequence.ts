@@ -71,17 +71,17 @@ export function diffKeys(a: readonly string[], b: readonly string[]): Hunk[] {
 
 function uniquePairs(a: readonly string[], b: readonly string[]): Pair[] {
   const inB = uniqueKeys(b)
-  const pairs = [...uniqueKeys(a)].flatMap(([key, index]): Pair[] =>
-    inB.has(key) ? [[index, inB.get(key) as number]] : [],
-  )
+  const pairs: Pair[] = []
+  for (const [key, index] of uniqueKeys(a)) if (inB.has(key)) pairs.push([index, inB.get(key) as number])
   return unmoved(pairs.map(([, from]) => ({ from }))).map((index) => pairs[index] as Pair)
 }
 
 /** Maps each key that occurs exactly once to its index. */
 export function uniqueKeys(keys: readonly string[]): Map<string, number> {
   const indices = new Map<string, number>()
-  for (const [index, key] of keys.entries()) indices.set(key, indices.has(key) ? -1 : index)
-  return new Map([...indices].filter(([, index]) => index >= 0))
+  keys.forEach((key, index) => void indices.set(key, indices.has(key) ? -1 : index))
+  for (const [key, index] of indices) if (index < 0) indices.delete(key)
+  return indices
 }
 
 /** Returns the indices of the elements that `diffKeys` matches, in ascending order. */

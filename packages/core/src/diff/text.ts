@@ -42,7 +42,7 @@ export function rewriteText(text: TextContent, start: number, present: string, w
     const position = at + shift + (inverses ? Math.max(0, present.slice(at, at + count + 1).indexOf(' ')) : 1)
     const behind = replaces && position > 0 ? text.idAt(position - 1) : undefined
     text.delete(at + shift, count)
-    if (replaces) text.insertAfter(behind, inserted)
+    if (replaces) text[$.insertBehind](behind, inserted)
     else text.insert(at + shift, inserted)
     shift += inserted.length - count
   }

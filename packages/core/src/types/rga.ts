@@ -17,7 +17,7 @@ import type { Container, Inverse, Place, TypeTable } from '../kernel/container.t
 import type { StandaloneCodec } from '../kernel/contract.ts'
 import { ArrayMethods } from '../kernel/lists/array-methods.ts'
 import { assignments } from '../kernel/lists/assign-undo.ts'
-import { lookUpElementId } from '../kernel/lists/element-id.ts'
+import { formatElementIds, lookUpElementId } from '../kernel/lists/element-id.ts'
 import { type Item, Nested } from '../kernel/lists/items.ts'
 import { isOthersAt, renewElements, sparedElements } from '../kernel/lists/list-undo.ts'
 import { repeatItems } from '../kernel/lists/repeated-items.ts'
@@ -108,7 +108,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   /** Like `insertAfter`, but accepts an array. */
   insertAllAfter(id: string | undefined, values: readonly V[]): string[] {
     const items = this.#itemsFor(values as readonly JsonValue[])
-    const ids = this[$.insertBehind](id, items, items.length)
+    const ids = formatElementIds(this[$.place].site, this[$.insertBehind](id, items, items.length), items.length)
     if (ids[0] === undefined || !this.#fill || !this[$.elements]) return ids
     const index = this.indexOf(ids[0]) as number
     this.#fillFrom(index, values as readonly JsonValue[], true)

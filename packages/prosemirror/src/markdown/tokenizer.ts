@@ -40,10 +40,15 @@ function charging(parser: MarkdownIt): MarkdownIt {
   }
   inline.State = class extends inline.State {
     override push(...token: Parameters<StateInline['push']>): Token {
-      // The label of a link is read several times.
-      spend(token[0] === 'link_open' ? 1 / 2 : 1 / 8)
+      spend(1 / 8)
       return super.push(...token)
     }
+  }
+  const skipToken = inline.skipToken.bind(inline)
+  inline.skipToken = (state) => {
+    // Whatever is in brackets is read in advance, also if it turns out not to be a link.
+    spend(1 / 4)
+    skipToken(state)
   }
   const tokenizeLines = block.tokenize.bind(block)
   block.tokenize = (state, from, to) => {

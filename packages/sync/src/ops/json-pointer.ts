@@ -46,7 +46,8 @@ export function pointerTokens(pointer: string): string[] {
     throw new OperationError('LIMIT_EXCEEDED', `a JSON pointer can have at most ${depthMax} segments`)
   }
   spend(tokens.length / 16 + pointer.length / 64)
-  return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
+  // With many escapes, `replaceAll` is several times slower.
+  return tokens.map((token) => (token.includes('~') ? token.split('~1').join('/').split('~0').join('~') : token))
 }
 
 /** Whether the current request created a list. Tracked only for lists that are absent from the client's version. */

@@ -9,6 +9,9 @@ export function formatElementId(site: Site, dot: number): string {
   return `${dotCounter(dot)}@${site.actors.id(dotActor(dot))}`
 }
 
+export const formatElementIds = (site: Site, first: number, count: number): string[] =>
+  Array.from({ length: count }, (_, i) => formatElementId(site, first + i))
+
 /** Parses an element id. Throws `CORE_POSITION_INVALID` if it is malformed or its actor is unknown. */
 export function parseElementId(site: Site, id: string): number {
   return findElementId(site, id) ?? refuse('CORE_POSITION_INVALID', 'no such element')

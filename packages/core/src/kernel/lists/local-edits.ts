@@ -57,17 +57,10 @@ export abstract class LocalEdits<C> extends ElementIds {
 
   /** Serializes a range of content as JSON, for `pasteContent`. @internal */
   protected abstract [$.copyContent](position: number, count: number): JsonValue
-  /** Inserts content after an element, which may be deleted, or at the start. Returns the new ids. @internal */
-  protected [$.insertBehind](id: string | undefined, content: C, count: number): string[] {
-    const { site } = this[$.place]
-    const reference = id === undefined ? undefined : this[$.known](id)
-    if (count === 0) return []
-    const first = this[$.insertBehindSlot](
-      reference === undefined ? undefined : this[$.slotOf](reference),
-      content,
-      count,
-    )
-    return Array.from({ length: count }, (_, i) => formatElementId(site, first + i))
+  /** Inserts content after an element, which may be deleted, or at the start. Returns the first id. @internal */
+  [$.insertBehind](id: string | undefined, content: C, count: number): number {
+    const slot = id === undefined ? id : this[$.slotOf](this[$.known](id))
+    return count && this[$.insertBehindSlot](slot, content, count)
   }
 
   /** Inserts content after the position id `slot`, or at the start. Returns the first new id. @internal */

@@ -5,7 +5,17 @@
  * restored map key.
  */
 import { type Container, counterpart, type Doc, isSameJson, Rga, Struct, Text } from '@joinery/core'
-import { below, childOf, type Found, fieldsOf, hasCopy, jsonOf, placeOf, presentIndices } from '@joinery/core/internal'
+import {
+  below,
+  childOf,
+  type Found,
+  fieldsOf,
+  hasCopy,
+  jsonOf,
+  placeOf,
+  presentIndices,
+  spend,
+} from '@joinery/core/internal'
 import type { WriteContext } from '../records/context.ts'
 import { contentOf, isContainer } from '../records/places.ts'
 import { childAt } from '../records/pointers.ts'
@@ -73,6 +83,7 @@ const withDescendants = (container: Container): Container[] => [
 function listsIn(found: Found, present: Doc, isCopied: (found: Found) => boolean): Container[] {
   if (isCopied(found)) return [found as Container]
   const content = childrenOf(found)
+  spend(content.length / 32)
   if (content.some((element) => isUndeleted(element, present))) return [found as Rga]
   return content.flatMap((element) => listsIn(element, present, isCopied))
 }
@@ -104,7 +115,8 @@ export function followUndeleted(
   scopes: readonly Scope[],
   context: WriteContext,
 ): () => void {
-  const containers = new Set(scopes.flatMap((scope) => affected(present, copy, scope)))
+  const distinct = new Map(scopes.map((scope) => [JSON.stringify(scope.path), scope]))
+  const containers = new Set(distinct.values().flatMap((scope) => affected(present, copy, scope)))
   const pairs = () =>
     [...containers].flatMap((seen) => {
       const [merged, now] = [counterpart(seen, copy.twin), counterpart(seen, present)]

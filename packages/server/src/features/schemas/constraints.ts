@@ -70,7 +70,7 @@ export function validatorOf(schema: JsonValue): Validate {
     error: { message: 'must not have duplicate items' },
     errors: false,
     validate(isUnique: boolean, items: JsonValue[]) {
-      const texts = isUnique ? items.map((item) => JSON.stringify(normalizeJson(item))) : []
+      const texts = isUnique ? items.map((item) => JSON.stringify(normalizeJson(item, 1))) : []
       return take(texts.reduce((sum, { length }) => sum + length, 0)) && new Set(texts).size === texts.length
     },
   })
