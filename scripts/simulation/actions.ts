@@ -113,6 +113,9 @@ export const actions: Readonly<Record<string, Action>> = {
   setClock: action(2, ['clocks'], (_, { device }, { choices }) => {
     device.clock.skewMs = choose([-3_600_000, 0, 30_000, 3_600_000], choices[0])!
   }),
+  setServerClock: action(2, ['serverClock'], ({ server }, _, { choices }) => {
+    server.clock.skewMs = choose([-3_600_000, 0, 0, 3_600_000], choices[0])!
+  }),
 
   cut: action(5, ['outages'], (_, { device }) => device.line.cut()),
   stallUploads: action(2, ['outages'], (_, { device }) => device.line.up.close()),

@@ -33,7 +33,7 @@ function checkRefusals({ backEnd, features, ledger }: World): void {
       throw new Violation('refused', `${refusals}`)
   }
   requireReason(backEnd.refusals(), ['compaction', 'restore', 'damage', 'recreation', 'migration'])
-  requireReason([...ledger.refusals], ['guarded', 'revocation', 'clocks', 'restore', 'damage', 'recreation', 'webrtc'])
+  requireReason([...ledger.refusals], ['guarded', 'revocation', 'restore', 'damage', 'recreation', 'webrtc'])
 }
 
 function checkMigration({ hasMigration, features }: World, { doc }: Page): void {

@@ -64,6 +64,8 @@ export const SHARES = {
   lists: 12,
   /** Deleted content expires at once, while other devices may still edit it. */
   purges: 25,
+  /** The server's clock jumps, and is corrected. */
+  serverClock: 12,
 } as const
 
 export type Field = (typeof FIELDS)[number]

@@ -255,8 +255,7 @@ const queries: Record<string, Scenario> = {
 
 /** Registers constraints for the document, and writes a value that they check. */
 function constraining(constraints: string, value: unknown, copies = 1): Request[] {
-  const schema = (i: number) =>
-    `{"prefix":"PREFIX${i || ''}","types":{"v":"lww"},"enforce":true,"constraints":${constraints}}`
+  const schema = (i: number) => `{"prefix":"PREFIX${i || ''}","types":{"v":"lww"},"constraints":${constraints}}`
   const body = `{"schemas":[${times(copies, schema)}]}`
   return [
     { method: 'PUT', path: copies > 1 ? 'schemas?dryRun=true' : 'schemas', body },

@@ -35,6 +35,7 @@ interface CallOptions {
 export class Server implements Destination {
   disk = new Disk()
   files = memoryFiles()
+  readonly clock = { skewMs: 0 }
   isGuarding = false
   /** The users whose credentials have expired. */
   readonly expired = new Set<string>()
@@ -138,7 +139,7 @@ export class Server implements Destination {
   }
 
   async #start(sockets: Sockets): Promise<Running> {
-    const process = new Process()
+    const process = new Process(this.clock)
     const sync = await scheduler.call(process, () =>
       createSyncServer({
         store: this.disk.open((commit) => this.auditor.committed(commit)),

@@ -5,7 +5,7 @@ import { showsOnlySeed } from '@joinery/core/internal'
 import { carry, updatesSince } from '../local/carry.ts'
 import type { LoadedReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { editIdOf, type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
+import { editIdOf, type LocalChange, localChange } from '../local/pending-changes.ts'
 import { isRemoved, type StashedEdit } from '../local/records.ts'
 import { baseOf, type ReplicaState } from '../local/replica-state.ts'
 import { isOfNode } from '../local/unsent.ts'
@@ -82,12 +82,7 @@ export function mergeStored<S extends FieldSpecs>(
   // An actor that was drawn before the storage had told the device's id may be of another node.
   const doc = isComplete && isOfNode(id, node) ? claimed : copy.load(parts, copy.drawActor())
 
-  const known = new Map(logged.pending.map((edit) => [nameOf(edit), edit]))
-  const written = loaded.pending.map((bytes): LocalChange => {
-    const edit = localChange(bytes, order, 'written')
-    const { restamped, timeMicros } = known.get(nameOf(edit)) ?? edit
-    return { ...edit, restamped: restamped || timeMicros !== edit.timeMicros }
-  })
+  const written = loaded.pending.map((bytes) => localChange(bytes, order, 'written'))
   const state = copy.begin(doc, doc.actor, [...written, ...kept])
   state.synced = parts.length > state.pending.length
   state.position = loaded.position

@@ -200,6 +200,7 @@ export class Reactions<S extends FieldSpecs> {
   }
 
   async #retime(state: ReplicaState<S>): Promise<unknown> {
+    this.attempts += 1
     if (this.#replica.recovery.retime()) return
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
   }

@@ -10,8 +10,6 @@ export interface LocalChange extends PendingChange {
   readonly timeMicros: number
   /** Sequence number among the document's local changes. */
   readonly order: number
-  /** Whether the timestamp was rewritten because the clock was wrong. */
-  readonly restamped: boolean
   /** The text or register that the change edits. Undefined for other kinds of change. */
   readonly place: string | undefined
 }
@@ -25,7 +23,7 @@ export function localChange(
   const bytes = ArrayBuffer.isView(change) ? change : change.bytes
   const { actor, first, length, timeMicros } = record.header
   const place = editedPlace(record)
-  return { bytes, record, actor, first, last: first + length - 1, timeMicros, order, state, restamped: false, place }
+  return { bytes, record, actor, first, last: first + length - 1, timeMicros, order, state, place }
 }
 
 /** Returns whether the first change is a seed. A seed precedes all edits and is not counted as an edit. */

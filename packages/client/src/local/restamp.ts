@@ -21,8 +21,5 @@ export function restamped(
     const own = changes.filter((change) => change.actor === actor)
     for (const [i, bytes] of write(own.map(({ bytes }) => bytes)).entries()) written.set(own[i] as LocalChange, bytes)
   }
-  return changes.map((change) => ({
-    ...localChange(written.get(change) as Uint8Array, change.order, 'made'),
-    restamped: change.restamped,
-  }))
+  return changes.map((change) => localChange(written.get(change) as Uint8Array, change.order, 'made'))
 }

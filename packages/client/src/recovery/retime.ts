@@ -1,6 +1,7 @@
 /** Corrects the timestamps of pending changes that were made while the device clock was wrong. */
 import type { FieldSpecs } from '@joinery/core'
 import { isSeedActor, restampChanges } from '@joinery/core'
+import { latestMicrosOf } from '@joinery/core/internal'
 import type { ClientContext } from '../document/context.ts'
 import type { Recovery, ReplicaParts } from '../document/replica-hooks.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
@@ -17,7 +18,7 @@ export interface Retiming {
   readonly offsetMicros?: number | undefined
 }
 
-/** Rewrites timestamps so that they are not in the future, preserving their order. */
+/** Rewrites timestamps in their order, so that they are not in the future unless `afterMicros` is. */
 export function retimed(
   changes: readonly LocalChange[],
   { nowMicros, afterMicros, offsetMicros }: Retiming,
@@ -35,10 +36,7 @@ export function retimed(
     times.set(before, last)
   }
   const timeMicros = (before: number): number => times.get(before) ?? before
-  return restamped(changes, (each) => restampChanges(each, { timeMicros })).map((change) => ({
-    ...change,
-    restamped: offsetMicros === undefined,
-  }))
+  return restamped(changes, (each) => restampChanges(each, { timeMicros }))
 }
 
 /**
@@ -50,9 +48,8 @@ function retimedState<S extends FieldSpecs>(copy: LocalCopy<S>, offsetMicros?: n
   const base = baseOf(state)
   if (base === undefined) return undefined
   const actor = copy.drawActor(state.actor.id)
-  // Loading advances the actor's clock past the timestamps in `base`.
-  if (base.length > 0) copy.load(base, actor)
-  const { lastMicros: afterMicros } = actor.clock
+  // The edits must still win against what their author had seen, even if that is dated in the future.
+  const afterMicros = base.length > 0 ? latestMicrosOf(copy.load(base, actor)) : 0
   const pending = retimed(state.pending, { nowMicros: actor.clock.wallMicros(), afterMicros, offsetMicros })
   return stateOf(copy, actor, base, pending, state.remote?.position)
 }

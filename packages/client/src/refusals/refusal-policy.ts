@@ -52,7 +52,8 @@ export function actionFor<S extends FieldSpecs>(
       // The server reports role changes only to subscribers, so poll if the subscription was refused.
       return state.remote?.followable ? 'ask' : 'ask-and-wait'
     case 'clock_skew':
-      return state.pending.some(({ restamped }) => !restamped) ? 'retime' : 'ask'
+      // The server's clock may have changed again, or may have to catch up.
+      return attempts % 2 === 0 ? 'retime' : 'wait'
     case 'missing_dependencies':
       // After a restore from backup, the server may lack other clients' changes. Give those clients time to resend.
       if (attempts === 0) return 'resubscribe'

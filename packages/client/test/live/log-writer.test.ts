@@ -56,7 +56,7 @@ async function openLog(store: Store, { limits, host = fakeHost(), onError }: Wri
     await write(stored, 'epoch')
   })
   const changeOf = (text: string): LocalChange => ({
-    ...{ bytes: Buffer.from(text), actor, first: 1, last: 1, timeMicros: 0, order: 0, restamped: false },
+    ...{ bytes: Buffer.from(text), actor, first: 1, last: 1, timeMicros: 0, order: 0 },
     state: 'made',
   })
   const edit = (text: string): Promise<void> => {

@@ -13,17 +13,15 @@ export interface SchemaRegistration {
   readonly migrations?: readonly Migration[]
   /** The editor whose names for nodes and marks are used when Markdown is written. */
   readonly editor?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'
-  /** A JSON Schema of the documents' plain values. For a schema from `fromJsonSchema`, the default is its source. */
+  /** A JSON Schema that every edit must keep. For a schema from `fromJsonSchema`, the default is its source. */
   readonly constraints?: object
-  /** Whether every edit must keep the constraints. Otherwise only their types are checked, and only over HTTP. */
-  readonly enforce?: boolean
 }
 
 /** Schemas by the prefix of their documents' ids. */
 export type Schemas = Readonly<Record<string, Spec | SchemaRegistration>>
 
 /** A registered schema as JSON. */
-export interface SchemaDescription extends Pick<SchemaRegistration, 'editor' | 'constraints' | 'enforce'> {
+export interface SchemaDescription extends Pick<SchemaRegistration, 'editor' | 'constraints'> {
   /** The prefix of the documents' ids. */
   readonly prefix: string
   /** The types of the root fields. */

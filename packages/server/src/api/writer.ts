@@ -7,7 +7,7 @@ import { Arrivals } from '../documents/arrivals.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
 import type { Committer } from '../documents/commit.ts'
 import type { ServiceContext } from '../documents/context.ts'
-import type { Declared, EditedFields } from '../documents/declared.ts'
+import type { Declared } from '../documents/declared.ts'
 import { excessError } from '../documents/excess.ts'
 import { branchId, type Holds, withHold } from '../documents/holds.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
@@ -78,7 +78,7 @@ export class Writer {
       }
       await this.#requireRoom(caller, id, created)
       const doc = loaded?.doc ?? this.#newDocument(caller, id)
-      const requireValid = this.#validation(caller, id, doc, () => 'all')
+      const requireValid = this.#validation(caller, id, doc)
       const requireFit = room.beforeEdit(doc)
       const entries = [await this.#put(caller, id, doc, request)]
       requireValid()
@@ -160,7 +160,7 @@ export class Writer {
       const others =
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
       const apply = await this.#prepare(caller, id, existing, request)
-      const requireValid = this.#validation(caller, id, doc, () => fieldsOf(request))
+      const requireValid = this.#validation(caller, id, doc)
       const requireFit = room.beforeEdit(doc)
       const moment = this.#moment(request)
       const from = request.changesFrom
@@ -233,8 +233,8 @@ export class Writer {
   }
 
   /** Call the result after the edit. It throws `VALUE_INVALID` if the edit has broken a constraint. */
-  #validation({ tenant }: Caller, id: string, doc: Doc, fields: EditedFields): () => void {
-    const check = this.#options.hooks.schemas?.checkEdit({ tenant, id }, doc, fields, 'http')
+  #validation({ tenant }: Caller, id: string, doc: Doc): () => void {
+    const check = this.#options.hooks.schemas?.checkEdit({ tenant, id }, doc, 'http')
     return () => {
       const reason = check?.()
       if (reason !== undefined) throw new ServerError('VALUE_INVALID', reason)

@@ -29,6 +29,7 @@ import type { Hooks } from './hooks.ts'
 import type { BatchChecks } from './late-refusal.ts'
 import { recover } from './recovery.ts'
 import type { Room } from './room.ts'
+import { checkTime, writeTimeMax } from './times.ts'
 
 export interface Target {
   /** Id of the document. */
@@ -62,7 +63,7 @@ export function admit(
   rules: ChangeRules & Target,
   checks: BatchChecks,
 ): Applied | undefined {
-  const timeMaxMicros = timeMaxOf(rules)
+  const timeMaxMicros = writeTimeMax(rules.nowMs)
   try {
     if (isSnapshot(bytes)) {
       if (rules.denied !== undefined) throw rules.denied
@@ -91,15 +92,13 @@ export function admit(
     // Checked after the duplicate test, so that a previously admitted change is never refused.
     checkNew(doc, change, rules)
     const key = { tenant: rules.principal.tenant, id: rules.document }
-    const fields = () => changedFields(change).map(({ name }) => name)
-    checks.before(bytes, () => rules.hooks.schemas?.checkEdit(key, doc, fields, 'session'))
+    checks.before(bytes, () => rules.hooks.schemas?.checkEdit(key, doc, 'session'))
     if (!rules.room.admit(doc, bytes, () => applyRecords(doc, [change], { timeMaxMicros })).changed) return undefined
     checks.after(bytes)
     // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
     return header
   } catch (error) {
-    if (error instanceof CoreError && error.code === 'CORE_TIME_AHEAD') tooFarAhead(rules)
     throw error instanceof CoreError ? refusalOf(error) : error
   }
 }
@@ -110,11 +109,9 @@ function checkNew(doc: Doc, change: Change, rules: ChangeRules): void {
   checkPermission(change, rules)
   if (rules.full !== undefined) throw rules.full
   checkDependencies(doc, change.header)
-  if (change.header.timeMicros > timeMaxOf(rules)) tooFarAhead(rules)
+  checkTime(doc, change.header, rules)
   checkFields(doc, change, rules)
 }
-
-const timeMaxOf = ({ nowMs, driftMsMax }: Rules): number => (nowMs + driftMsMax) * 1000
 
 function checkPermission(change: Change, { principal, rights }: Rules): void {
   const permission = rights.of(principal)
@@ -165,10 +162,6 @@ function checkFields(doc: Doc, change: Change, { type, hooks }: Rules): void {
       )
     }
   }
-}
-
-function tooFarAhead({ driftMsMax }: Rules): never {
-  throw new SessionRefusal('clock_skew', `a change is timestamped more than ${driftMsMax} ms ahead of the server clock`)
 }
 
 function refusalOf(error: CoreError): SessionRefusal {

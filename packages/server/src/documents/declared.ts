@@ -15,6 +15,3 @@ export interface Declared {
 
 /** Runs after an edit, and returns the reason for refusing it, if there is one. */
 export type EditCheck = () => string | undefined
-
-/** Returns the root fields that an edit writes. Most edits are not checked, so they are computed on demand. */
-export type EditedFields = () => readonly string[] | 'all'

@@ -10,7 +10,7 @@ import type {
   StoredUse,
   Verdict,
 } from '@joinery/sync'
-import type { Declared, EditCheck, EditedFields } from './declared.ts'
+import type { Declared, EditCheck } from './declared.ts'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
 import type { LoadGuard } from './load-guard.ts'
@@ -57,7 +57,7 @@ interface SchemaHooks {
   /** Returns what a request appends to the incarnation of a new document. */
   incarnationSuffix(key: DocumentKey): string | undefined
   /** Runs before an edit of root fields. */
-  checkEdit(key: DocumentKey, doc: Doc, fields: EditedFields, door: 'http' | 'session'): EditCheck | undefined
+  checkEdit(key: DocumentKey, doc: Doc, door: 'http' | 'session'): EditCheck | undefined
 }
 
 export interface DocumentHooks extends Listeners {

@@ -18,6 +18,7 @@ import type { Wanted } from '../documents/losses.ts'
 import { hasWritten, isServerActor } from '../documents/recovery.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import type { RunActors } from '../documents/run-actor.ts'
+import { writeTimeMax } from '../documents/times.ts'
 import type { Closed } from '../permissions/closing.ts'
 import { denial } from '../permissions/permission.ts'
 import { Rights, roleToRecover } from '../permissions/rights.ts'
@@ -85,7 +86,7 @@ export class DeviceRepairs {
 
   /** Repairs a document from a device's snapshot, if that has the lost data. */
   async #complete(rebuilt: Rebuilt, submission: Submission): Promise<void> {
-    const { permissions, limits, nowMs, audit } = this.#options
+    const { permissions, nowMs, audit } = this.#options
     const { payload, principal } = submission
     const { remains, content } = rebuilt
     const { key, head } = remains
@@ -94,8 +95,7 @@ export class DeviceRepairs {
     const reason = denial(permission, roleToRecover(true))
     if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
     const type = head === undefined ? 'doc' : documentAttributes(head).type
-    const timeMaxMicros = (nowMs() + limits.clockDriftMsMax) * 1000
-    const arrived = bringBack(content, payload, { type, timeMaxMicros })
+    const arrived = bringBack(content, payload, { type, timeMaxMicros: writeTimeMax(nowMs()) })
     if (arrived === undefined) return
     const described = head ?? rebuilt.knownHead
     const lost = described ? this.#lostInRestore(described, content, arrived) : []

@@ -1,5 +1,5 @@
 /** What a server takes from who brings back what it has lost, and what it does not. */
-import { type Actor, Doc, defineSchema, encodeBundle, gCounter, orSet } from '@joinery/core'
+import { type Actor, Doc, defineSchema, encodeBundle, gCounter, orSet, restampChanges } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'
 import type { ClientFrame } from '@joinery/sync'
@@ -26,6 +26,13 @@ function add(root: unknown, i: number): void {
   const { tags, visits } = root as { tags: { add(tag: string): void }; visits: { increment(by: number): void } }
   tags.add(`by ${i}`)
   visits.increment(1)
+}
+
+/** Returns a change that follows a document, and that no clock can have made. */
+function atTheEndOfTime(doc: Doc, i: number): Uint8Array {
+  const copy = Doc.load(doc.snapshot(), { schema, actor: newActor('ben') })
+  const change = copy.change((root) => add(root, i)) as Uint8Array
+  return restampChanges([change], { timeMicros: () => Number.MAX_SAFE_INTEGER })[0] as Uint8Array
 }
 
 async function connected({ wsUrl }: TestServer, node = 'reader'): Promise<RawClient> {
@@ -138,10 +145,10 @@ describe('a server refuses', () => {
     return [code, accepted]
   }
 
-  test('a time that is too far ahead, and does not set its clock by it', async () => {
+  test('a time that leaves no room for later writes', async () => {
     const doc = written()
-    doc.change((root) => add(root, 2), { timeMicros: (Date.now() + 120_000) * 1000 })
-    expect(await refusal(await startServer(), doc, doc.snapshot())).toEqual(['clock_skew', 0])
+    doc.apply(atTheEndOfTime(doc, 2))
+    expect(await refusal(await startServer(), doc, doc.snapshot())).toEqual(['malformed', 0])
   })
 
   test('fields that a document of one type does not have', async () => {
@@ -173,8 +180,8 @@ describe('a server refuses', () => {
     for (const payload of [history(base, first).subarray(0, -1), history(base, second), history()]) {
       expect(await refusal(await startServer(), doc, payload)).toEqual(['malformed', 0])
     }
-    const ahead = doc.change((root) => add(root, 4), { timeMicros: (Date.now() + 120_000) * 1000 }) as Uint8Array
-    expect(await refusal(await startServer(), doc, history(base, first, second, ahead))).toEqual(['clock_skew', 0])
+    const ahead = atTheEndOfTime(doc, 4)
+    expect(await refusal(await startServer(), doc, history(base, first, second, ahead))).toEqual(['malformed', 0])
   })
 
   test('a history that it did not ask for', async () => {

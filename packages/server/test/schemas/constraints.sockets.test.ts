@@ -3,7 +3,6 @@ import { migrateDocuments } from '@joinery/client'
 import { defineMigration, defineSchema, lww } from '@joinery/core'
 import { describeSchemas } from '@joinery/core/json-schema'
 import { expect, test } from 'vitest'
-import { validatorOf } from '../../src/features/schemas/constraints.ts'
 import { startPeople } from '../live/people.ts'
 import { startTeam } from '../live/team.ts'
 import { DOC, issue, openIssue, read, startIssues } from './support.ts'
@@ -12,15 +11,8 @@ const constraints = {
   properties: { status: { type: 'string', enum: ['open', 'done'] }, title: { maxLength: 10 }, body: { maxLength: 5 } },
 }
 
-test('only types are checked unless the constraints are enforced', async () => {
-  const at = await startIssues({ schema: issue, constraints })
-  const put = (status: unknown) => at.call('backend', 'PUT', DOC, { value: { status } })
-  expect((await put(5)).json.detail).toBe('the value at /status must be string')
-  expect((await put('lost')).status).toBe(201)
-})
-
 test('an edit that breaks a constraint is refused, over HTTP and from the SDK', async () => {
-  const at = await startIssues({ schema: issue, constraints, enforce: true })
+  const at = await startIssues({ schema: issue, constraints })
   await at.call('backend', 'PUT', DOC, { value: { status: 'open', body: '**Hello**' } })
   const refused = await at.call('backend', 'PUT', DOC, { value: { status: 'lost' } })
   expect(refused.json).toMatchObject({ code: 'VALUE_INVALID', detail: expect.stringContaining('/status') })
@@ -41,7 +33,7 @@ test('an edit that breaks a constraint is refused, over HTTP and from the SDK', 
 test('a document that is already invalid can still be edited', async () => {
   const at = await startIssues()
   await at.call('backend', 'PUT', DOC, { value: { status: 'lost' } })
-  const schemas = describeSchemas({ 'issue/': { schema: issue, constraints, enforce: true } })
+  const schemas = describeSchemas({ 'issue/': { schema: issue, constraints } })
   await at.call('backend', 'PUT', 'schemas', { schemas })
   expect((await at.call('backend', 'PUT', DOC, { value: { status: 'lost', title: 'Login' } })).status).toBe(200)
 })
@@ -54,7 +46,7 @@ test.each([
   [{ constraints: { $ref: 'other.json' } }, "can't resolve reference"],
   [{ constraints: { description: 'x'.repeat(70_000) } }, 'more than 65536 characters'],
   [{ types: { a: 'float' } }, 'no valid "types"'],
-  [{ enforce: true }, 'no constraints to enforce'],
+  [{ enforce: true }, 'unknown member "enforce"'],
 ])('refuses the schema %#', async (members, detail) => {
   const at = await startTeam()
   const { json } = await at.call('backend', 'PUT', 'schemas', { schemas: [{ prefix: '', types: {}, ...members }] })
@@ -62,22 +54,12 @@ test.each([
   expect((await at.call('backend', 'GET', 'schemas')).json.schemas).toEqual([])
 })
 
-test('schemas that take exponential or quadratic time in other validators end', () => {
-  expect(validatorOf({ pattern: '^(a+)+$' })(`${'a'.repeat(5_000)}!`)).toMatchObject([{ keyword: 'pattern' }])
-  const twice = (n: number) => ({ allOf: [1, 2].map(() => ({ $ref: `#/$defs/${n + 1}` })) })
-  const $defs = { ...Array.from({ length: 60 }, (_, n) => twice(n)), 60: {} }
-  expect(validatorOf({ $defs, $ref: '#/$defs/0' })(1)).toMatchObject([{ isUndecided: true }])
-  expect(validatorOf({ $ref: '#' })(1)).toMatchObject([{ isUndecided: true }])
-  const items = Array.from({ length: 100_000 }, (_, n) => ({ n }))
-  expect(validatorOf({ uniqueItems: true })([{ n: 1 }, ...items])).toMatchObject([{ keyword: 'uniqueItems' }])
-})
-
 test('only a registered migration may break a constraint', async () => {
   const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
   const named = (name: string) => [defineMigration({ name, from, to: schema }, (root) => root.status.set('lost'))]
   const at = await startPeople()
   await at.call('backend', 'PUT', DOC, { type: 'doc', value: { done: { type: 'lww', value: true } } })
-  const schemas = describeSchemas({ 'issue/': { schema, migrations: named('status'), constraints, enforce: true } })
+  const schemas = describeSchemas({ 'issue/': { schema, migrations: named('status'), constraints } })
   await at.call('backend', 'PUT', 'schemas', { schemas })
   const migrate = (name: string) =>
     migrateDocuments(at.client('backend'), 'issue/', { schema, migrations: named(name) })

@@ -140,6 +140,7 @@ test('a push is for administrators, reports hidden values, and survives a restar
   expect((await push('backend', changed, '?dryRun=true')).json.reports).toMatchObject([
     { examined: 1, hidden: [{ path: 'title', storedAs: 'text', documents: 1, example: 'issue/1' }] },
   ])
+  expect((await push('backend', changed)).json.detail).toContain('would hide the text at "title" in "issue/1"')
   await at.sync.close()
   const again = await startPeople({ store })
   expect((await read(again)).value).toMatchObject(FULL)

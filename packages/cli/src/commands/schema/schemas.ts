@@ -36,9 +36,9 @@ function linesOf({ prefix, examined, isComplete, unmigrated, hidden }: SchemaRep
     `${dryRun ? 'Checked' : 'Registered'} "${prefix}". Documents examined: ${isComplete ? '' : 'the first '}${examined}.`,
     ...hidden.map(
       ({ path, storedAs, documents, example }) =>
-        `Warning: the schema hides "${path}", which is stored as ${storedAs} in ${documents} of them, such as "${example}".`,
+        `The schema would hide "${path}", which is stored as ${storedAs} in ${documents} of them, such as "${example}".`,
     ),
-    ...(hidden.length > 0 ? ['Nothing is deleted. To show these values, restore their types or add a migration.'] : []),
+    ...(hidden.length > 0 ? ['Keep these fields, or add a migration.'] : []),
     ...(unmigrated > 0
       ? [`The last migration is missing from ${unmigrated} of them: run joinery schema migrate.`]
       : []),

@@ -9,14 +9,22 @@ import { schemaLimits } from './limits.ts'
 export interface Violation {
   /** A JSON Pointer. */
   readonly at: string
-  readonly keyword: string
   readonly message: string
-  /** Set if the value was not checked completely. */
-  readonly isUndecided?: true
 }
 
 export type Validate = (value: JsonValue) => readonly Violation[]
 
+/** Checks values against parts of one schema. */
+export interface Validator {
+  /** Whether the checks since `begin` have taken too many steps. Their results are then incomplete. */
+  readonly isExhausted: boolean
+  /** Renews the budget of steps. */
+  begin(): void
+  /** @param schemaOf gets a function that returns a reference to the subschema at a JSON Pointer. */
+  compile(schemaOf: (refer: (pointer: string) => object) => object): Validate
+}
+
+const ROOT = 'constraints'
 /** A keyword that is added to every subschema, to count the steps. */
 const STEP = 'x-step'
 /** The keywords whose values are data, and those that map names to subschemas. */
@@ -32,7 +40,7 @@ const SUBSCHEMA_NODES = 10
 class TooComplex extends Error {}
 
 /** Throws if the schema is invalid, or has a pattern that RE2 does not support. */
-export function validatorOf(schema: JsonValue): Validate {
+export function validatorOf(schema: JsonValue): Validator {
   let left = 0
   const take = (units: number): true => {
     left -= 1 + units / UNITS_PER_STEP
@@ -74,17 +82,29 @@ export function validatorOf(schema: JsonValue): Validate {
       return take(texts.reduce((sum, { length }) => sum + length, 0)) && new Set(texts).size === texts.length
     },
   })
-  const validate = ajv.compile(counted)
-  return (value) => {
-    left = schemaLimits.stepsMax
-    try {
-      const errors = validate(value) ? [] : (validate.errors ?? [])
-      return errors.map(violationOf)
-    } catch (error) {
-      // A reference to itself overflows the stack.
-      if (!(error instanceof TooComplex || error instanceof RangeError)) throw error
-      return [{ at: '', keyword: STEP, message: 'is too large to check against the constraints', isUndecided: true }]
-    }
+  // Compiling the whole schema finds its mistakes.
+  ajv.addSchema(counted, ROOT).getSchema(ROOT)
+  const refer = (pointer: string) => ({ $ref: `${ROOT}#${pointer.split('/').map(encodeURIComponent).join('/')}` })
+  return {
+    get isExhausted() {
+      return left < 0
+    },
+    begin() {
+      left = schemaLimits.stepsMax
+    },
+    compile(schemaOf) {
+      const validate = ajv.compile({ ...schemaOf(refer), [STEP]: 0 })
+      return (value) => {
+        try {
+          return validate(value) ? [] : (validate.errors ?? []).map(violationOf)
+        } catch (error) {
+          // A reference to itself overflows the stack.
+          if (!(error instanceof TooComplex || error instanceof RangeError)) throw error
+          left = -1
+          return []
+        }
+      }
+    },
   }
 }
 
@@ -103,7 +123,7 @@ function chargeUnevaluated(ajv: Ajv2020): void {
 
 function violationOf({ instancePath: at, keyword, message = 'is invalid', params }: ErrorObject): Violation {
   const allowed = keyword === 'enum' ? `: ${JSON.stringify(params.allowedValues.slice(0, 20)).slice(0, 200)}` : ''
-  return { at, keyword, message: message + allowed }
+  return { at, message: message + allowed }
 }
 
 function patternOf(source: string, take: (units: number) => true): { test(text: string): boolean } {

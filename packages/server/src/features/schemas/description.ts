@@ -19,7 +19,6 @@ const members: Readonly<Record<keyof SchemaDescription, (value: JsonValue) => bo
   editor: (value) => NAMES.some((name) => name === value),
   migrations: (value) => isArray(value) && value.every(isMigrationName),
   constraints: isObject,
-  enforce: (value) => typeof value === 'boolean',
 }
 
 /** Throws `BODY_INVALID` or `LIMIT_EXCEEDED`. */
@@ -32,11 +31,11 @@ export function readDescriptions(schemas: JsonValue): SchemaDescription[] {
       throw new ServerError('LIMIT_EXCEEDED', `${label} has more than ${schemaLimits.unitsMax} characters as JSON`)
     }
     for (const [name, value] of Object.entries({ prefix: null, types: null, ...schema })) {
-      if (Object.hasOwn(members, name) && members[name as keyof SchemaDescription](value)) continue
-      throw new ServerError('BODY_INVALID', `${label} has no valid ${JSON.stringify(name.slice(0, 80))}`)
+      const isKnown = Object.hasOwn(members, name)
+      if (isKnown && members[name as keyof SchemaDescription](value)) continue
+      const fault = isKnown ? 'has no valid' : 'has the unknown member'
+      throw new ServerError('BODY_INVALID', `${label} ${fault} ${JSON.stringify(name.slice(0, 80))}`)
     }
-    if (schema.enforce && !schema.constraints)
-      throw new ServerError('BODY_INVALID', `${label} has no constraints to enforce`)
   }
   return schemas as unknown as SchemaDescription[]
 }

@@ -37,7 +37,7 @@ export const schemasFeature: Feature<{ schemas?: SchemaBook | undefined }, { sch
           return schema?.missingMigration(doc) === undefined ? schema?.declared : undefined
         },
         incarnationSuffix: (key) => book.of(key)?.incarnationSuffix,
-        checkEdit: (key, doc, fields, door) => book.of(key)?.checkEdit(doc, fields, door),
+        checkEdit: (key, doc, door) => book.of(key)?.checkEdit(doc, door),
       },
     }
   },

@@ -10,7 +10,7 @@ export const schemaLimits = {
   patternUnitsMax: 512,
   /** Maximum number of instructions that a pattern compiles to. */
   patternProgramMax: 2_000,
-  /** Maximum work for one validation. A step is one subschema applied to one value. */
+  /** Maximum work for checking one edit. A step is one subschema applied to one value. */
   stepsMax: 500_000,
   /** The number of documents per prefix that a push examines for hidden values. */
   examinedMax: 1_000,

@@ -13,16 +13,22 @@ export interface Rendering {
 
 /** A field that was never written has its initial value. A register without a default is omitted. */
 export function plainRecord(record: Container | undefined, types: FieldTypes, rendering: Rendering): JsonObject {
-  const stored = writtenFields(record)
   const fields = Object.entries(types).flatMap(([name, type]) => {
-    const field = stored.find(([other, each]) => other === name && hasType(each, type))?.[1]
-    const value = plainValue(field, type, rendering)
+    const value = plainValue(storedField(record, name, type), type, rendering)
     return value === undefined ? [] : [[name, value] as const]
   })
   return Object.fromEntries(fields)
 }
 
-function plainValue(stored: Container | undefined, type: FieldType, rendering: Rendering): JsonValue | undefined {
+export function storedField(record: Container | undefined, name: string, type: FieldType): Container | undefined {
+  return writtenFields(record).find(([other, each]) => other === name && hasType(each, type))?.[1]
+}
+
+export function plainValue(
+  stored: Container | undefined,
+  type: FieldType,
+  rendering: Rendering,
+): JsonValue | undefined {
   if (isRecord(type)) return plainRecord(stored, type, rendering)
   if (stored === undefined || (stored instanceof LwwRegister && stored.value === undefined)) {
     return initialValueOf(type)

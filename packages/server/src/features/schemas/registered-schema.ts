@@ -4,22 +4,23 @@ import {
   type Budget,
   hasMigration,
   incarnationSuffix,
-  isObject,
+  type JsonObject,
   migrationReplica,
   withBudget,
 } from '@joinery/core/internal'
-import type { FieldTypes, SchemaDescription } from '@joinery/core/json-schema'
+import type { SchemaDescription } from '@joinery/core/json-schema'
 import type { ListQuery } from '@joinery/sync'
-import { richTextOf } from '../../content/rich-text/stored.ts'
-import type { EditCheck, EditedFields } from '../../documents/declared.ts'
+import type { EditCheck } from '../../documents/declared.ts'
 import { ServerError } from '../../errors.ts'
-import type { Validate, Violation } from './constraints.ts'
+import { FOR_CONSTRAINTS } from './checked-value.ts'
+import type { Validator, Violation } from './constraints.ts'
 import { DeclaredTypes } from './declared.ts'
-import { plainRecord, type Rendering } from './plain-value.ts'
+import { plainRecord } from './plain-value.ts'
+import { Rules } from './rule.ts'
+import { type Difference, Violations } from './violations.ts'
 
-const FOR_CONSTRAINTS: Rendering = { richText: (stored) => `${richTextOf(stored)}`.trim(), hasIds: false }
-/** The keywords of a root schema that say nothing about fields which they do not name. */
-const BY_FIELD = /^(?:type|properties|required|title|description|definitions|\$(?:schema|id|defs))$/
+/** For the documents in memory that have been edited under constraints. */
+const violationsByDoc = new WeakMap<Doc, Violations>()
 
 export class RegisteredSchema {
   readonly description: SchemaDescription
@@ -28,9 +29,7 @@ export class RegisteredSchema {
   readonly incarnationSuffix: string
   /** The initial values of the root fields that lists can show. */
   readonly listDefaults: ListQuery['fields']
-  readonly #validate: Validate | undefined
-  /** The root fields that the constraints depend on. */
-  readonly #constrained: FieldTypes
+  readonly #rules: Rules | undefined
 
   /** Throws `BODY_INVALID` if the constraints are invalid, or `LIMIT_EXCEEDED` if they are too costly to compile. */
   static async of(description: SchemaDescription, budget?: Budget): Promise<RegisteredSchema> {
@@ -52,7 +51,7 @@ export class RegisteredSchema {
     }
   }
 
-  private constructor(description: SchemaDescription, validate: Validate | undefined) {
+  private constructor(description: SchemaDescription, validator: Validator | undefined) {
     const { migrations = [] } = description
     this.description = description
     this.declared = new DeclaredTypes(description)
@@ -60,8 +59,7 @@ export class RegisteredSchema {
     const initial = Object.entries(plainRecord(undefined, description.types, FOR_CONSTRAINTS))
     const listed = initial.filter(([, value]) => typeof value !== 'object')
     this.listDefaults = Object.assign(Object.create(null), Object.fromEntries(listed))
-    this.#validate = validate
-    this.#constrained = constrainedTypes(description)
+    this.#rules = validator && new Rules(description.constraints as JsonObject, validator)
   }
 
   /** Returns the last migration if the document lacks it. */
@@ -71,44 +69,48 @@ export class RegisteredSchema {
   }
 
   /** Call it before an edit. The check refuses violations that the document did not have. */
-  checkEdit(doc: Doc, edited: EditedFields, door: 'http' | 'session'): EditCheck | undefined {
-    const [validate, { enforce, migrations = [] }] = [this.#validate, this.description]
-    if (validate === undefined || (!enforce && door === 'session')) return undefined
-    const fields = edited()
-    if (fields !== 'all' && !fields.some((name) => Object.hasOwn(this.#constrained, name))) return undefined
-    const violations = (): readonly Violation[] =>
-      validate(plainRecord(doc.find([]), this.#constrained, FOR_CONSTRAINTS)).filter(
-        ({ keyword }) => enforce || keyword === 'type',
-      )
+  checkEdit(doc: Doc, door: 'http' | 'session'): EditCheck | undefined {
+    const violations = this.#violationsOf(doc)
+    if (violations === undefined) return undefined
     // A request creates a document whole. A client may fill it in several edits.
-    const isNew = door === 'http' && [...doc.version().entries()].length === 0
-    const before = isNew ? [] : violations()
-    const pending = migrations.map(migrationReplica).filter((each) => !hasMigration(doc, each))
+    if (door === 'session' || doc.version().size > 0) violations.update()
+    const pending = (this.description.migrations ?? []).map(migrationReplica).filter((each) => !hasMigration(doc, each))
+    const added = new AddedViolations()
     return () => {
       // Refusing a migration would keep the document from the requests that could correct it.
-      if (pending.some((each) => hasMigration(doc, each))) return undefined
-      const added = firstAdded(before, violations())
-      return added && `${added.at === '' ? 'the document' : `the value at ${added.at}`} ${added.message}`
+      return pending.some((each) => hasMigration(doc, each)) ? undefined : added.after(violations.update())
     }
+  }
+
+  #violationsOf(doc: Doc): Violations | undefined {
+    const [rules, known] = [this.#rules, violationsByDoc.get(doc)]
+    if (known?.rules === rules) return known
+    known?.close()
+    violationsByDoc.delete(doc)
+    return rules && violationsByDoc.getOrInsert(doc, new Violations(doc, this.description.types, rules))
   }
 }
 
-/** Violations are counted by their path without indices, because an edit can move the elements of a list. */
-function firstAdded(before: readonly Violation[], after: readonly Violation[]): Violation | undefined {
-  const kindOf = ({ at, message }: Violation): string => `${at.replaceAll(/\/\d+(?=\/|$)/g, '/*')} ${message}`
-  const known = new Map<string, number>()
-  for (const each of before) if (!each.isUndecided) known.set(kindOf(each), (known.get(kindOf(each)) ?? 0) + 1)
-  return after.find((each) => {
-    const left = known.get(kindOf(each)) ?? 0
-    known.set(kindOf(each), left - 1)
-    return left <= 0
-  })
-}
+/** Counts violations by their path without indices, because an edit can move the elements of a list. */
+class AddedViolations {
+  readonly #counts = new Map<string, { count: number; example?: Violation }>()
+  #isUndecided = false
 
-function constrainedTypes({ types, constraints = {} }: SchemaDescription): FieldTypes {
-  const { properties, required, additionalProperties, ...others } = constraints as Record<string, JsonValue>
-  if (additionalProperties !== undefined || !Object.keys(others).every((keyword) => BY_FIELD.test(keyword)))
-    return types
-  const named = [...Object.keys(isObject(properties) ? properties : {}), ...[required].flat()]
-  return Object.fromEntries(Object.entries(types).filter(([name]) => named.includes(name)))
+  /** Returns the reason for refusing the edits so far, if there is one. */
+  after(difference: Difference | undefined): string | undefined {
+    this.#isUndecided ||= difference === undefined
+    if (this.#isUndecided) return 'the edit is too large to check against the constraints: make it in smaller parts'
+    for (const each of difference?.before ?? []) this.#kindOf(each).count -= 1
+    for (const each of difference?.after ?? []) {
+      const kind = this.#kindOf(each)
+      kind.count += 1
+      if (kind.count === 1) kind.example = each
+    }
+    const added = this.#counts.values().find(({ count }) => count > 0)?.example
+    return added && `${added.at === '' ? 'the document' : `the value at ${added.at}`} ${added.message}`
+  }
+
+  #kindOf({ at, message }: Violation): { count: number; example?: Violation } {
+    return this.#counts.getOrInsert(`${at.replaceAll(/\/\d+(?=\/|$)/g, '/*')} ${message}`, { count: 0 })
+  }
 }

@@ -51,7 +51,7 @@ export function addSchemaRoutes(to: Endpoints, schemas: TenantSchemas): void {
         schema: z.strictObject({ reports: z.array(report) }).meta(component('SchemaReports')),
       },
     },
-    refusals: ['LIMIT_EXCEEDED'],
+    refusals: ['LIMIT_EXCEEDED', 'TYPE_MISMATCH'],
     async handle({ caller, query: { dryRun = false }, body }) {
       const reports = await schemas.push(caller, body.schemas, { dryRun })
       return { status: 200, body: { reports } }

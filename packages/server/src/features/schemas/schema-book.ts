@@ -6,7 +6,7 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { settingKinds } from '../../values/setting-kinds.ts'
 import { SharedValues, type SharedValuesOptions } from '../../values/shared-values.ts'
 import { readDescriptions, requireFew } from './description.ts'
-import { withoutDocumentFormat } from './migrations/document-format.ts'
+import { withoutFormerMembers } from './migrations/former-members.ts'
 import { RegisteredSchema } from './registered-schema.ts'
 
 /** The name of the schemas that apply to all tenants. No tenant has an empty name. */
@@ -107,5 +107,5 @@ function textOf(schemas: readonly SchemaDescription[]): string | undefined {
 function parse(text: string): SchemaDescription[] {
   const { format, schemas } = JSON.parse(text) as { format: number; schemas: SchemaDescription[] }
   if (format !== FORMAT) throw new Error(`the store has schemas of format ${format}: upgrade Joinery`)
-  return schemas.map(withoutDocumentFormat)
+  return schemas.map(withoutFormerMembers)
 }

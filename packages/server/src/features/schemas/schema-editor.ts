@@ -41,6 +41,7 @@ export class SchemaEditor {
       reports.push(await reportOn(this.#parts, { tenant, schema, formerOf, isOverridden }))
     }
     if (isDryRun) return reports
+    requireNothingHidden(reports)
     await this.#book.change(
       tenant,
       (before) => [
@@ -72,4 +73,11 @@ export class SchemaEditor {
     const document = `${prefix}*`
     await this.#parts.gate.require({ action: 'write', principal, document, door: 'http', change, fields: 'all' })
   }
+}
+
+function requireNothingHidden(reports: readonly SchemaReport[]): void {
+  const [first] = reports.flatMap(({ hidden }) => hidden)
+  if (first === undefined) return
+  const value = `the ${first.storedAs} at "${first.path}" in "${first.example}"`
+  throw new ServerError('TYPE_MISMATCH', `the schema would hide ${value}: keep that field, or add a migration`)
 }

@@ -13,7 +13,7 @@ export interface SchemaReport {
   readonly isComplete: boolean
   /** How many of them lack the last migration. */
   readonly unmigrated: number
-  /** The fields whose stored values this schema hides, and the former one did not. */
+  /** The fields whose stored values this schema would hide, unlike the former one. Only in a dry run. */
   readonly hidden: readonly {
     readonly path: string
     readonly storedAs: string
