@@ -1,9 +1,8 @@
-/** Selects a format by the extension of a file. Any name can be that of an archive, and it then stays one. */
+/** Selects a format by the extension of a file. An archive is imported as one, whatever its name. */
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { constants, gunzipSync } from 'node:zlib'
 import type { Command } from 'commander'
 import { givenFlag } from '../options/options.ts'
-import type { Output } from '../process/output.ts'
 
 const EXPORTED: Readonly<Record<string, string>> = {
   geojson: 'geojson',
@@ -33,12 +32,9 @@ export function selectImportFormat(command: Command): void {
   command.setOptionValueWithSource('from', format, 'cli')
 }
 
-/** @param fieldFlags the options that an export of documents refuses, so that any of them shows what is meant. */
-export function selectExportFormat(command: Command, fieldFlags: readonly string[], stderr: Output): void {
+export function selectExportFormat(command: Command): void {
   const format = formatOf(command, EXPORTED)
-  if (format === undefined || givenFlag(command, 'format')) return
-  if (givenFlag(command, ...fieldFlags)) command.setOptionValueWithSource('format', format, 'cli')
-  else stderr.write(`Warning: despite its name, the file is an archive. To export a field, add --format ${format}.\n`)
+  if (format !== undefined && !givenFlag(command, 'format')) command.setOptionValueWithSource('format', format, 'cli')
 }
 
 function isArchive(path: string): boolean {

@@ -2,7 +2,6 @@
 import { type Command, Option } from 'commander'
 import { UsageError } from '../failures/failure.ts'
 import { choice, collect, givenFlag } from '../options/options.ts'
-import type { Output } from '../process/output.ts'
 import { selectExportFormat } from './extensions.ts'
 
 export const IMPORT_FORMATS = ['geojson', 'json-ld'] as const
@@ -18,7 +17,7 @@ export interface FormatFlags {
   readonly layer?: string
   readonly matchBy?: string
   readonly tolerance?: number
-  readonly editable?: boolean
+  readonly plain?: boolean
   readonly replace?: boolean
   readonly replaceSubjects?: boolean
   readonly nested?: boolean
@@ -33,7 +32,7 @@ const APPLIES: Readonly<Record<string, readonly string[]>> = {
   field: EXPORT_FORMATS,
   replace: IMPORT_FORMATS,
   layer: ['geojson', 'geojson-seq'],
-  editable: ['geojson', 'geojson-seq', 'json-ld'],
+  plain: ['geojson', 'geojson-seq', 'json-ld'],
   'match-by': ['geojson'],
   tolerance: ['geojson'],
   base: ['json-ld', 'n-quads'],
@@ -56,18 +55,14 @@ export function addFormatImportFlags(command: Command): Command {
     .hook('preAction', () => refuseIgnored(command, 'from', IMPORT_FORMATS, ['root', 'state', 'existing']))
 }
 
-export function addFormatExportFlags(command: Command, stderr: Output): Command {
+export function addFormatExportFlags(command: Command): Command {
   const format = (text: string): ExportFormat => choice('--format', text, EXPORT_FORMATS)
   command.option('--format <format>', `export one field of a document: ${EXPORT_FORMATS.join(', ')}`, format)
   return addCommonFlags(command)
-    .addOption(
-      new Option('--editable', 'GeoJSON, JSON-LD: mark the export, so that an import merges its edits').conflicts(
-        'frame',
-      ),
-    )
+    .option('--plain', 'GeoJSON, JSON-LD: omit the marks with which an import merges edits of the file')
     .option('--frame <file>', 'JSON-LD: a frame that selects and nests nodes')
     .addOption(new Option('--nested', 'JSON-LD: nest nodes as the imported files did').conflicts('frame'))
-    .hook('preAction', () => selectExportFormat(command, Object.keys(APPLIES), stderr))
+    .hook('preAction', () => selectExportFormat(command))
     .hook('preAction', () => refuseIgnored(command, 'format', EXPORT_FORMATS, ['files', 'hashes', 'json']))
 }
 
@@ -81,7 +76,7 @@ function addCommonFlags(command: Command): Command {
 
 function degrees(text: string): number {
   if (text.trim() !== '' && Number(text) >= 0 && Number(text) < 1) return Number(text)
-  throw new UsageError('--tolerance must be from 0 to below 1 degree', 'For six decimals, use --tolerance 1e-6.')
+  throw new UsageError('--tolerance must be from 0 to below 1 degree', 'For five decimals, use --tolerance 1e-5.')
 }
 
 function absoluteIri(text: string): string {

@@ -12,11 +12,11 @@ export const exportGeoJson: Exporter = (...args) => stringifyGeoJson(selected(..
 
 export const exportGeoJsonSequence: Exporter = (...args) => stringifyGeoJsonSequence(selected(...args))
 
-function selected(doc: Doc, { field, layer, editable }: FormatFlags, version: number): FeatureCollection {
+function selected(doc: Doc, { field, layer, plain }: FormatFlags, version: number): FeatureCollection {
   const collection = geoJsonExport(doc, {
     field,
     layer,
-    editableAt: editable ? { version, nonce: crypto.randomUUID() } : undefined,
+    editableAt: plain ? undefined : { version, nonce: crypto.randomUUID() },
   })
   if (layer === undefined || collection.features.length > 0) return collection
   throw new UsageError(`the map has no layer "${layer}"`, 'Check --layer, or omit it to export all features.')

@@ -15,7 +15,7 @@ export const exportJsonLd: Exporter = async (doc, flags, version) => {
   const frame = flags.frame === undefined ? undefined : await readJson(flags.frame)
   const options = await contextOptions(flags, data.contexts)
   const json = await toJsonLd(data, { ...options, frame, nested: flags.nested })
-  return `${JSON.stringify(flags.editable ? withOrigin(json, doc, flags.field, { version, nonce: crypto.randomUUID() }) : json, undefined, 2)}\n`
+  return `${JSON.stringify(flags.plain ? json : withOrigin(json, doc, flags.field, { version, nonce: crypto.randomUUID() }), undefined, 2)}\n`
 }
 
 export const exportNQuads: Exporter = (doc, { field, base }) =>

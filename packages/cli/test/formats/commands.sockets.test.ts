@@ -47,7 +47,7 @@ test('layers, --match-by, sequences and long integers', async () => {
   expect(await importFile('geojson', moved, '--match-by', 'name')).toMatchObject({ added: 0, updated: 1 })
   await stop()
   expect((await exportAs('geojson')).stdout).toContain(':9007199254740993')
-  const { stdout } = await exportAs('geojson-seq', '--layer', 'trees')
+  const { stdout } = await exportAs('geojson-seq', '--plain', '--layer', 'trees')
   expect([stdout[0], parseGeoJson(stdout).features]).toEqual(['\x1e', [moved]])
   expect(await exportAs('geojson', '--layer', 'tree')).toMatchObject(failure(2, 'no layer'))
   expect(await exportAs('geojson', '--field', 'mpa')).toMatchObject(failure(2, '["map"]'))
@@ -115,7 +115,7 @@ test.each([
   const copy = ['--store', `sqlite:${path('copy')}`]
   await joineryHere([save, path('archive'), '--store', `sqlite:${path('store')}`])
   await joineryHere([load, path('archive'), ...copy])
-  expect(JSON.parse((await exportAs('geojson', ...copy)).stdout)).toEqual(doc.toJSON().map)
+  expect(JSON.parse((await exportAs('geojson', '--plain', ...copy)).stdout)).toEqual(doc.toJSON().map)
   expect((await exportAs('n-quads', ...copy)).stdout).toContain('"lead 7"')
 })
 

@@ -1,6 +1,6 @@
 // Integration test: starts servers for many scenarios.
 /** An editable export that is imported again, by the command and over HTTP. */
-import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, truncateSync, writeFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import type { Feature } from '@joinery/core/geojson'
 import { describe, expect, test } from 'vitest'
@@ -240,17 +240,20 @@ test('the extension selects the format, but an archive stays one', async () => {
   const run = (name: string) =>
     joineryHere(['import', name, '--url', at.url, '--field', 'map', ...target], { JOINERY_API_KEY: 'backend' })
   expect((await run(file('oak.GeoJSON', point('oak')))).stdout).toContain('1 added')
-  expect((await run(file('oak.geojson', point('oak', 1)))).stderr).toMatch(/overwritten: the geometry\n.*--editable/)
+  expect((await run(file('oak.geojson', point('oak', 1)))).stderr).toMatch(
+    /overwritten: the geometry\n.*merges instead/,
+  )
   expect((await run(file('a.gpkg', 'SQLite format 3\0'))).stderr).toContain('is a GeoPackage')
   expect((await run(file('a.zip', 'PK\x03\x04'))).stderr).toContain('compressed with zip')
   await stop()
   const store = ['--store', `sqlite:${path('store')}`, ...target]
-  await joineryHere(['export', path('edit.geojson'), '--editable', ...store])
+  await joineryHere(['export', path('edit.geojson'), ...store])
   expect(JSON.parse(readFileSync(path('edit.geojson'), 'utf8')).features[0].properties.jy_origin).toMatch(
     /^j1\.\w+\.2\./,
   )
   for (const name of ['archive.geojson', 'archive.geojson.gz']) {
-    expect((await joineryHere(['export', path(name), ...store])).stderr).toContain('add --format geojson')
+    await joineryHere(['export', path('archive'), ...store, ...(name.endsWith('.gz') ? ['--gzip'] : [])])
+    renameSync(path('archive'), path(name))
     expect(await joineryHere(['import', path(name), '--store', `sqlite:${path(`${name}.db`)}`])).toMatchObject({
       code: 0,
     })

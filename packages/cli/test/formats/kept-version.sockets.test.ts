@@ -42,7 +42,7 @@ const exporters = {
   http: async ({ exportedBy }: Survey) => (await exportedBy('backend')).text,
   async command(server: Survey) {
     await serveCommands(server)
-    const { stdout, stderr } = await server.exportAs('geojson', '--editable')
+    const { stdout, stderr } = await server.exportAs('geojson')
     expect(stderr).toBe('')
     return stdout
   },
@@ -62,7 +62,7 @@ test.each(Object.entries(exporters))('a deletion and a vertex merge after compac
 test('the command keeps the version in a store without a server', async () => {
   const { stop, exportAs, path } = await survey()
   await stop()
-  expect(await exportAs('json-ld', '--editable')).toMatchObject({ stderr: '' })
+  expect(await exportAs('json-ld')).toMatchObject({ stderr: '' })
   const store = await sqliteStore({ path: path('store') })
   onTestFinished(() => store.close())
   const { device, at, get } = await start('site', { store })
@@ -75,7 +75,7 @@ test('the command keeps the version in a store without a server', async () => {
 test('the command exports and warns if the version cannot be kept', async () => {
   const server = await survey()
   await serveCommands(server, { compact: server.at.sync.service.compact })
-  expect(await server.exportAs('geojson', '--editable')).toMatchObject({
+  expect(await server.exportAs('geojson')).toMatchObject({
     stdout: expect.stringContaining('jy_origin'),
     stderr: expect.stringContaining('Warning: version 2 is not kept'),
   })
@@ -95,7 +95,7 @@ test('a full tenant keeps nothing', async () => {
     `sqlite:${path('store')}`,
   ])
   expect(set.stdout + set.stderr).toContain('100')
-  expect((await exportAs('geojson', '--editable')).stderr).toContain('half of its storage')
+  expect((await exportAs('geojson')).stderr).toContain('half of its storage')
 })
 
 test('only a caller who may import the file keeps a version', async () => {

@@ -187,10 +187,19 @@ describe('a tolerance', () => {
     expect(ann.edit((map) => map.merge(feature, { tolerance: 1e-6 }))).toBeUndefined()
   })
 
-  it('is zero by default, so that a small correction is written', () => {
+  it('is not needed for six decimals', () => {
+    const [ann, ben] = sharing(polygon(PLOT))
+    ann.draw(polygon(ROUNDED.replace('8.541,47.37 ', '8.5415,47.3695 ')))
+    ben.draw(polygon(ROUNDED.replace('8.54,47.371', '8.5395,47.3715')))
+    sync(ann, ben)
+    expect(ann.geometry).toEqual(polygon('8.5400001,47.3700002 8.5415,47.3695 8.5410002,47.3710001 8.5395,47.3715'))
+  })
+
+  it.each(['8.5400002', '8.540001'])('is zero by default, so that a small correction is written: %s', (x) => {
     const [ann] = sharing(polygon(PLOT))
-    ann.draw(polygon(ROUNDED))
-    expect(ann.geometry).toEqual(polygon(ROUNDED))
+    const corrected = polygon(PLOT.replace('8.5400001', x))
+    ann.draw(corrected)
+    expect(ann.geometry).toEqual(corrected)
   })
 })
 

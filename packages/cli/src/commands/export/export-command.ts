@@ -29,7 +29,7 @@ export function addExport(program: Command, environment: Environment): void {
       '--recovery-code-file <path>',
       'their recovery code, or - for standard input (or set JOINERY_RECOVERY_CODE)',
     )
-  addFormatExportFlags(command, environment.stderr).action(
+  addFormatExportFlags(command).action(
     async (file: string, flags: (ArchiveFlags & DecryptFlags) | FieldExportFlags) => {
       if ('format' in flags) {
         const { exportField } = await import('./export-field.ts')

@@ -47,11 +47,10 @@ export async function exportField(path: string, flags: FieldExportFlags, environ
         'Use --decrypt-as with the recovery code of one of its members.',
       )
     }
-    if (flags.editable && doc !== stored) {
-      throw new UsageError('the document is encrypted, so the export could not be imported', 'Remove --editable.')
-    }
-    const text = await exporters[flags.format](doc, flags, version)
-    if (flags.editable) await keepVersion(admin, { ...key, incarnation: stored.incarnation, version }, environment)
+    // An encrypted document takes no import, and a frame or N-Quads may not show what an import has to compare.
+    const plain = flags.plain || doc !== stored || flags.frame !== undefined || flags.format === 'n-quads'
+    const text = await exporters[flags.format](doc, { ...flags, plain }, version)
+    if (!plain) await keepVersion(admin, { ...key, incarnation: stored.incarnation, version }, environment)
     await writeAll(openSink({ path, gzip: flags.gzip }, environment.stdout), text)
     decryption?.requireComplete()
   }).catch((error: unknown) => {

@@ -8,7 +8,7 @@ import { printable } from '../../process/printable.ts'
 const LINES_MAX = 20
 
 const NO_BASE =
-  'The file has no base version, so it also overwrites later edits. An export made with --editable merges instead.'
+  'The file has no base version, so it also overwrites later edits. A file from joinery export merges instead.'
 
 export function printReport(
   report: ImportReport,

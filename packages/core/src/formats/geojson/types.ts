@@ -85,8 +85,8 @@ export type VertexPath = readonly number[]
 /** Options for writing whole geometries. */
 export interface GeometryOptions {
   /**
-   * How far coordinates may differ, in degrees, without counting as an edit. Use `1e-6` for a program that rounds to
-   * six decimals. The default is 0.
+   * How far coordinates may differ, in degrees, without counting as an edit. The default is 0. Rounding to six or more
+   * decimals is never an edit.
    */
   readonly tolerance?: number | undefined
 }
