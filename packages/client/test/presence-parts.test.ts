@@ -1,6 +1,6 @@
 /** Several owners contribute to the presence of one client. */
 import { caretSender } from '@joinery/core/carets'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { type PresenceOptions, PresenceState } from '../src/presence/presence-state.ts'
 
 const open = () => new PresenceState({ limits: { presenceBytesMax: 100 } } as PresenceOptions)
@@ -26,7 +26,10 @@ test('the latest part wins, and an oversized one changes nothing', () => {
   const [presence, owner] = [open(), {}]
   presence.set({ x: 1 })
   presence.setPart(owner, { x: 2, y: 2 })
-  expect(() => presence.setPart(owner, { y: 'y'.repeat(100) })).toThrow('at most 100 bytes')
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  presence.setPart(owner, { x: 2, selected: 'y'.repeat(100), y: 2 })
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('at most 100 bytes')]])
+  warn.mockRestore()
   presence.update({ x: 3 })
   expect(presence.state).toEqual({ x: 3, y: 2 })
   presence.update({ x: undefined })

@@ -14,8 +14,11 @@ import {
 } from '@codemirror/state'
 import { type EditorView, logException, type PluginValue, ViewPlugin, type ViewUpdate } from '@codemirror/view'
 import { type Patch, type Path, type Text, textDifference } from '@joinery/core'
+import { insertTyped } from '@joinery/core/internal'
+import { limitUndo, type UndoableDocument } from '@joinery/core/undo'
 import { dropCurrentText } from './drop.ts'
 import { wholeLineEndings } from './line-endings.ts'
+import { ownSteps } from './undo.ts'
 
 /** The document interface that the extension requires. `R` is the type of the root. */
 export interface BoundDocument<R> {
@@ -25,6 +28,8 @@ export interface BoundDocument<R> {
   readonly ready?: Promise<void>
   /** False until `ready` resolves. */
   readonly isReady?: boolean
+  /** The user's permissions. The editor is read-only while they do not allow writing the text. */
+  readonly access?: { mayWrite(path?: Path): boolean; subscribe(listener: () => void): () => void }
   /** Runs `mutate` as one atomic change. */
   change(mutate: (root: R) => void): unknown
   /** Calls `listener` after each change to the document. Returns a function that unsubscribes. */
@@ -39,16 +44,18 @@ export const shownText: Facet<() => Text | undefined, () => Text | undefined> = 
 /** Marks transactions that apply document changes to the editor, so that they are not written back. */
 const shown = Annotation.define<true>()
 
-const setAbsent = StateEffect.define<boolean>()
+const setLock = StateEffect.define<Lock>()
 
-/** Whether the text does not exist. The editor then accepts no edits. */
-const absent = StateField.define<boolean>({
-  create: () => false,
-  update: (isAbsent, tr) => tr.effects.find((effect) => effect.is(setAbsent))?.value ?? isAbsent,
+/** Why the editor accepts no edits: the text does not exist, or the user may not write it. */
+type Lock = 'absent' | 'denied' | 'none'
+
+const lock = StateField.define<Lock>({
+  create: () => 'none',
+  update: (former, tr) => tr.effects.find((effect) => effect.is(setLock))?.value ?? former,
   provide: (field) =>
     Prec.highest([
-      EditorState.readOnly.computeN([field], (state) => (state.field(field) ? [true] : [])),
-      EditorState.changeFilter.of(({ startState }) => !startState.field(field)),
+      EditorState.readOnly.computeN([field], (state) => (state.field(field) === 'none' ? [] : [true])),
+      EditorState.changeFilter.of(({ startState }) => startState.field(field) === 'none'),
     ]),
 })
 
@@ -60,7 +67,7 @@ const COMPOSED_MS = 60
 /**
  * Binds an editor to a shared text. Use the document's undo, which reverts only local edits, instead of `history()`.
  *
- *     new EditorView({ extensions: [sharedText(doc, (root) => root.notes), undoKeys(doc.undo)] })
+ *     new EditorView({ extensions: [sharedText(doc, (root) => root.notes), undoKeys()] })
  *
  * @param select returns the text. While it returns undefined, the editor is empty and read-only.
  */
@@ -71,7 +78,8 @@ export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text |
     EditorState.lineSeparator.of('\n'),
     wholeLineEndings,
     dropCurrentText,
-    absent,
+    lock,
+    ownSteps.of(() => limitUndo(doc as unknown as UndoableDocument<object>, read)),
     shownText.of(read),
     ViewPlugin.define((view) => new SharedText(view, doc, read)),
   ]
@@ -86,6 +94,7 @@ class SharedText<R> implements PluginValue {
   readonly #doc: BoundDocument<R>
   readonly #read: () => Text | undefined
   readonly #end: () => void
+  readonly #unwatch: (() => void) | undefined
   #isWriting = false
   /** The number of document events received so far. */
   #events = 0
@@ -103,6 +112,7 @@ class SharedText<R> implements PluginValue {
     this.#doc = doc
     this.#read = read
     this.#end = doc.subscribe(({ patches }) => this.#show(patches))
+    this.#unwatch = doc.access?.subscribe(() => this.#beginTurn('compare'))
     // Deferred, because the view is still being constructed.
     Promise.resolve(doc.ready).then(
       () => this.#show([]),
@@ -179,19 +189,21 @@ class SharedText<R> implements PluginValue {
   #compare(): void {
     const text = this.#read()
     if (this.#isOver || this.#doc.isReady === false) return
-    this.#setAbsent(text === undefined)
+    this.#setLock(text === undefined ? 'absent' : this.#doc.access?.mayWrite(text.path()) === false ? 'denied' : 'none')
     this.#isCurrent = text !== undefined
     if (text === undefined) return
     this.#deferred = this.#missing(this.#view.state.doc, text)
     this.#catchUp()
   }
 
-  #setAbsent(isAbsent: boolean): void {
+  #setLock(next: Lock): void {
     const { state } = this.#view
-    if (state.field(absent) === isAbsent) return
-    this.#deferred = undefined
-    const changes = { from: 0, to: state.doc.length }
-    this.#view.dispatch({ changes, effects: setAbsent.of(isAbsent), annotations: remote, filter: false })
+    const former = state.field(lock)
+    if (former === next) return
+    const clears = former === 'absent' || next === 'absent'
+    if (clears) this.#deferred = undefined
+    const changes = clears ? { from: 0, to: state.doc.length } : []
+    this.#view.dispatch({ changes, effects: setLock.of(next), annotations: remote, filter: false })
   }
 
   /** Returns the changes that turn `lines` into `text`, or undefined if they are equal. */
@@ -219,7 +231,7 @@ class SharedText<R> implements PluginValue {
         edits.iterChanges((fromBefore, toBefore, from, _to, inserted) => {
           // Ignore deletions in a stale editor: its content differs from the stored text.
           if (this.#isCurrent) text.delete(from, toBefore - fromBefore)
-          text.insert(Math.min(from, text.length), inserted.sliceString(0, inserted.length, '\n'))
+          insertTyped(text, Math.min(from, text.length), inserted.sliceString(0, inserted.length, '\n'))
         })
       })
     } catch (error) {
@@ -237,6 +249,7 @@ class SharedText<R> implements PluginValue {
     this.#isOver = true
     clearTimeout(this.#timer)
     this.#end()
+    this.#unwatch?.()
   }
 }
 

@@ -1,5 +1,5 @@
 /** Binds undo keys and the browser's undo menu to the document's undo, which reverts only local edits. */
-import { type Extension, Prec, StateField } from '@codemirror/state'
+import { type EditorState, type Extension, Facet, Prec, StateField } from '@codemirror/state'
 import { EditorView, type KeyBinding, keymap } from '@codemirror/view'
 
 /** The undo interface that the key bindings require: the client's `doc.undo`, or an undo manager. */
@@ -9,6 +9,9 @@ export interface UndoSteps {
   /** Reapplies the last undone step. Returns whether anything changed. */
   redo(): boolean
 }
+
+/** Returns the undo of the editor's own text, and starts recording. */
+export const ownSteps: Facet<() => UndoSteps> = Facet.define()
 
 /** The editor position at the end of the latest change. */
 const changeEnd = StateField.define<number>({
@@ -23,21 +26,29 @@ const changeEnd = StateField.define<number>({
 })
 
 /** Runs undo or redo, and moves the caret to the end of the resulting change. */
-const binding = (step: () => boolean): KeyBinding => ({
+const binding = (step: (state: EditorState) => boolean | undefined): KeyBinding => ({
   preventDefault: true,
   run(view) {
     const { doc } = view.state
-    const isDone = step()
+    const isDone = !view.state.readOnly && step(view.state) === true
     if (view.state.doc !== doc)
       view.dispatch({ selection: { anchor: view.state.field(changeEnd) }, scrollIntoView: true })
     return isDone
   },
 })
 
-/** Binds the platform's undo and redo shortcuts to `steps`. Use it instead of CodeMirror's own history. */
-export function undoKeys(steps: UndoSteps): Extension {
-  const [undo, redo] = [binding(() => steps.undo()), binding(() => steps.redo())]
+/**
+ * Binds the platform's undo and redo shortcuts. Use it instead of CodeMirror's own history.
+ * @param given what they revert. By default, only edits of the editor's text; pass `doc.undo` for all.
+ */
+export function undoKeys(given?: UndoSteps): Extension {
+  const steps = StateField.define({
+    create: (state) => given ?? state.facet(ownSteps)[0]?.(),
+    update: (former, { reconfigured, state }) => (reconfigured ? (given ?? state.facet(ownSteps)[0]?.()) : former),
+  })
+  const [undo, redo] = [binding((state) => state.field(steps)?.undo()), binding((state) => state.field(steps)?.redo())]
   return Prec.high([
+    steps,
     changeEnd,
     keymap.of([
       { key: 'Mod-z', ...undo },

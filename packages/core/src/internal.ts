@@ -13,6 +13,7 @@ export { decodeText } from './codec/text-file.ts'
 export { truncate } from './codec/truncate.ts'
 export { isWellFormed } from './codec/utf8.ts'
 export { canonicalText } from './codec/value-key.ts'
+export { insertTyped } from './containers/text.ts'
 export {
   BareDoc,
   diffOf,

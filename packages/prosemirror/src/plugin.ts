@@ -2,6 +2,7 @@
 
 import type { Path, RichText } from '@joinery/core'
 import { partsOf } from '@joinery/core/internal'
+import { limitUndo, type UndoableDocument } from '@joinery/core/undo'
 import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { beginComposition, endComposition, ignoreExit } from './editor/composition.ts'
@@ -19,10 +20,10 @@ export interface BoundDocument<R> {
   readonly isReady?: boolean
   /** Resolves once the server's copy has arrived or is known not to exist. */
   readonly loaded?: Promise<void>
-  /** An undo manager. If it implements `UndoSteps`, it handles the browser's Undo and Redo menu commands. */
+  /** An undo manager. If it implements `UndoSteps`, the editor undoes its own edits with it. */
   readonly undo?: unknown
-  /** The user's permissions, which the option `checkAccess` consults. */
-  readonly access?: { mayWrite(path?: Path): boolean }
+  /** The user's permissions. The editor is read-only while they do not allow writing the text. */
+  readonly access?: { mayWrite(path?: Path): boolean; subscribe?(listener: () => void): () => void }
   /** Runs `mutate` as one atomic change. */
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
   /** Calls `listener` after each change to the document. Returns a function that unsubscribes. */
@@ -33,14 +34,7 @@ export interface BoundDocument<R> {
 export interface RichTextPluginOptions {
   /** Called when an edit cannot be stored, for example without write access. The editor then reverts it. */
   readonly onError?: (error: unknown) => void
-  /** Whether to revert edits locally if the user cannot write to this field. By default only the server checks. */
-  readonly checkAccess?: boolean
-  /**
-   * Whether users who concurrently start typing in an empty text each get their own blocks. The stored `text` then
-   * begins with a line feed, which editors, `toString()` and exports leave out.
-   */
-  readonly separateStarts?: boolean
-  /** Handles the browser's Undo and Redo menu commands instead of `doc.undo`, such as a result of `limitUndo`. */
+  /** What the editor's undo reverts. By default, only edits of this text; pass `doc.undo` for all. */
   readonly undo?: UndoSteps | undefined
 }
 
@@ -55,7 +49,7 @@ export interface RichTextPluginOptions {
 export function richTextPlugin<R>(
   doc: BoundDocument<R>,
   select: (root: R) => RichText | undefined,
-  { onError = reportLater, checkAccess = false, separateStarts = false, undo }: RichTextPluginOptions = {},
+  { onError = reportLater, undo = undoOf(doc, select) }: RichTextPluginOptions = {},
 ): Plugin {
   let isLoaded = doc.loaded === undefined
   const source: Source = {
@@ -73,16 +67,16 @@ export function richTextPlugin<R>(
       return text !== undefined && doc.access?.mayWrite(partsOf(text).text.path()) !== false
     },
     change(mutate, options) {
-      if (checkAccess && !this.mayWrite)
+      if (!this.mayWrite)
         throw Object.assign(new Error('the user is not allowed to edit this text'), { code: 'CLIENT_READ_ONLY' })
       doc.change(mutate, options)
     },
-    separateStarts,
     onError,
   }
   return new Plugin({
     key,
     state: syncState,
+    undo,
     filterTransaction(tr, state) {
       if (isAbsent(state) && tr.docChanged) return false
       const previous = unhandled(state).at(-1)
@@ -91,6 +85,8 @@ export function richTextPlugin<R>(
     view(view) {
       const attachment = new Attachment(view, source)
       const unsubscribe = doc.subscribe(({ origin }) => attachment.show(origin === 'local'))
+      // Updating the view makes it ask again whether it is editable.
+      const unwatch = doc.access?.subscribe?.(() => view.updateState(view.state))
       // Defer, because a view cannot accept transactions while it is being created.
       Promise.resolve(doc.ready).then(() => attachment.show(), onError)
       doc.loaded?.then(
@@ -106,21 +102,27 @@ export function richTextPlugin<R>(
         update: () => attachment.update(),
         destroy() {
           unsubscribe()
+          unwatch?.()
           ignoreExit(view)
           attachment.destroy()
         },
       }
     },
     props: {
-      editable: (state) => !isAbsent(state),
+      editable: (state) => !isAbsent(state) && (!source.isReady || source.text === undefined || source.mayWrite),
       handleDOMEvents: {
-        beforeinput: (view, event) =>
-          handleNativeUndo(event, undo ?? doc.undo, view.editable && (!checkAccess || source.mayWrite)),
+        beforeinput: (view, event) => handleNativeUndo(event, undo, view.editable && source.mayWrite),
         compositionstart: (view) => beginComposition(view, () => attached.get(view)?.writeWaiting()),
         compositionend: (view) => endComposition(view, () => attached.get(view)?.show()),
       },
     },
   })
+}
+
+/** Returns the undo of one text, if the document has an undo history. */
+export function undoOf<R>(doc: BoundDocument<R>, select: (root: R) => RichText | undefined): UndoSteps | undefined {
+  if (typeof (doc.undo as Partial<UndoSteps> | undefined)?.undo !== 'function') return undefined
+  return limitUndo(doc as UndoableDocument<R & object>, select)
 }
 
 function reportLater(error: unknown): void {

@@ -1,5 +1,6 @@
 /** Undo and redo commands for keymaps and menus. They revert only local changes, never those of other users. */
-import type { Command } from 'prosemirror-state'
+import type { Command, EditorState } from 'prosemirror-state'
+import { key } from './editor/transactions.ts'
 
 /** The undo interface that the commands require: the client's `doc.undo`, or an undo manager. */
 export interface UndoSteps {
@@ -13,25 +14,35 @@ export interface UndoSteps {
   redo(): boolean
 }
 
-/** Returns a ProseMirror command that undoes the last local step. Use it instead of `prosemirror-history`. */
-export function undoCommand(steps: UndoSteps): Command {
-  return (_state, dispatch) => steps.canUndo && (dispatch === undefined || steps.undo())
+/**
+ * Returns a ProseMirror command that undoes the last local step. Use it instead of `prosemirror-history`.
+ * @param steps by default, those of the editor's `richTextPlugin`.
+ */
+export function undoCommand(steps?: UndoSteps): Command {
+  return (state, dispatch) => {
+    const own = steps ?? stepsOf(state)
+    return own?.canUndo === true && (dispatch === undefined || own.undo())
+  }
 }
 
 /** Returns a ProseMirror command that reapplies the last undone step. */
-export function redoCommand(steps: UndoSteps): Command {
-  return (_state, dispatch) => steps.canRedo && (dispatch === undefined || steps.redo())
+export function redoCommand(steps?: UndoSteps): Command {
+  return (state, dispatch) => {
+    const own = steps ?? stepsOf(state)
+    return own?.canRedo === true && (dispatch === undefined || own.redo())
+  }
 }
+
+const stepsOf = (state: EditorState): UndoSteps | undefined => key.get(state)?.spec.undo
 
 /**
  * Handles Undo and Redo from browser menus and gestures. Native undo works by position, so it would delete other users'
- * text. Returns false for other input events, and if `steps` has no matching method.
+ * text. Returns false for other input events, and without `steps`.
  */
-export function handleNativeUndo(event: InputEvent, steps: unknown, mayEdit: boolean): boolean {
+export function handleNativeUndo(event: InputEvent, steps: UndoSteps | undefined, mayEdit: boolean): boolean {
   const action = ({ historyUndo: 'undo', historyRedo: 'redo' } as const)[event.inputType]
-  const run = action && (steps as Partial<UndoSteps> | undefined)?.[action]
-  if (typeof run !== 'function') return false
+  if (action === undefined || steps === undefined) return false
   event.preventDefault()
-  if (mayEdit) run.call(steps)
+  if (mayEdit) steps[action]()
   return true
 }

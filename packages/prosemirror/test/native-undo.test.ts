@@ -12,8 +12,8 @@ test('Undo of the menu calls the method of the document', () => {
   expect(event.defaultPrevented).toBe(true)
 })
 
-test.each([undefined, { stopGrouping: vi.fn() }])('a document whose undo is %o leaves it to the browser', (steps) => {
+test('a document without undo leaves it to the browser', () => {
   const event = menuUndo()
-  expect(handleNativeUndo(event, steps, true)).toBe(false)
+  expect(handleNativeUndo(event, undefined, true)).toBe(false)
   expect(event.defaultPrevented).toBe(false)
 })

@@ -6,7 +6,15 @@ import { commentCommands } from './comments/commands.ts'
 import { CommentMark } from './comments/mark.ts'
 import { commentsPlugin } from './comments/plugin.ts'
 import { runEffects } from './effects.ts'
-import { ANONYMOUS, type CheckedOptions, type CollaborationOptions, documentOf, textOf, threadsOf } from './options.ts'
+import {
+  ANONYMOUS,
+  type CheckedOptions,
+  type CollaborationOptions,
+  documentOf,
+  stepsOf,
+  textOf,
+  threadsOf,
+} from './options.ts'
 import { suggestionCommands } from './suggestions.ts'
 import { undoCommands, undoKeys } from './undo.ts'
 
@@ -108,7 +116,7 @@ export const Collaboration: CollaborationExtension = Extension.create<Collaborat
     const { user } = this.storage
     const doc = documentOf(options)
     return [
-      richTextPlugin(doc, () => textOf(options), { ...options, checkAccess: true, separateStarts: true }),
+      richTextPlugin(doc, () => textOf(options), { ...options, undo: stepsOf(options) }),
       suggestionsPlugin(doc, { by: user?.name ?? ANONYMOUS, ...options.suggestions }),
       ...(user ? [cursorsPlugin(doc.presence, user)] : []),
       ...(options.comments ? [commentsPlugin(options)] : []),

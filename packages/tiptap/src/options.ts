@@ -3,6 +3,7 @@
 import { type Path, RichText, Tree } from '@joinery/core'
 import type { KnownField } from '@joinery/core/internal'
 import { partsOf } from '@joinery/core/internal'
+import { limitUndo } from '@joinery/core/undo'
 import type { BoundDocument, CaretPresence, CaretUser, UndoSteps } from '@joinery/prosemirror'
 import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'
 import type { Editor } from '@tiptap/core'
@@ -34,7 +35,7 @@ export interface CollaborationOptions<Absent extends undefined = never> {
   readonly suggestions: Partial<SuggestionsOptions>
   /** The name of a `commentThreads()` field, or a function that returns one. Without it, comments are disabled. */
   readonly comments: string | (() => CommentThreads | Absent) | undefined
-  /** What the undo commands and keys use instead of the document's undo, such as a result of `limitUndo`. */
+  /** What undo reverts. By default, only edits of the text and its comments; pass `doc.undo` for all. */
   readonly undo?: UndoSteps | undefined
   /** Called when an edit cannot be stored. By default the error is thrown in a microtask. */
   readonly onError: (error: unknown) => void
@@ -79,6 +80,11 @@ export function threadsOf(options: CollaborationOptions): CommentThreads | undef
   const threads = comments && find(options, comments)
   if (threads instanceof Tree || (threads === undefined && typeof comments !== 'string')) return threads
   throw new TypeError(`expected the option "comments" to name a commentThreads() field, got "${comments}"`)
+}
+
+export function stepsOf(options: CollaborationOptions): UndoSteps {
+  const fields = [textOf, threadsOf].map((find) => () => find(options))
+  return options.undo ?? limitUndo(documentOf(options), ...fields)
 }
 
 /** Whether both the editor and the user's role allow editing the text. */

@@ -1,7 +1,7 @@
 /** Replaces TipTap's undo, which StarterKit includes by default, with the document's undo. */
 import { Extension, type KeyboardShortcutCommand } from '@tiptap/core'
 import { afterDispatch } from './effects.ts'
-import { type CollaborationOptions, documentOf, mayEdit } from './options.ts'
+import { type CollaborationOptions, mayEdit, stepsOf } from './options.ts'
 
 export function undoCommands(options: CollaborationOptions): Extension {
   return Extension.create({
@@ -9,7 +9,7 @@ export function undoCommands(options: CollaborationOptions): Extension {
     // If several extensions define a command, TipTap uses the one with the lowest priority.
     priority: 1,
     addCommands() {
-      const steps = options.undo ?? documentOf(options).undo
+      const steps = stepsOf(options)
       return {
         undo: () => (props) =>
           mayEdit(props.editor, options) && steps.canUndo && afterDispatch(props, () => steps.undo()),

@@ -22,7 +22,7 @@ export function reactiveText<S extends FieldSpecs>(
   return (element) => {
     let bound = text()
     if (bound === undefined) return blockInput(element)
-    const unbind = bindText(element, doc(), () => bound, { onSelect })
+    const unbind = bindText(element, doc(), () => bound, { ...options, onSelect })
     const releaseFocus = keepFocus(element)
     let isReplaced = false
     const unsubscribe = doc().subscribe(() => {
@@ -38,7 +38,7 @@ export function reactiveText<S extends FieldSpecs>(
   }
 }
 
-/** Clears the element and blocks typing. Does not set `readonly`, since the application controls that attribute. */
+/** Clears the element and blocks typing. */
 function blockInput(element: TextElement): () => void {
   const block = (event: Event): void => event.preventDefault()
   element.value = ''

@@ -4,8 +4,11 @@
  * merged when the composition ends.
  */
 import type { FieldSpecs, Fields, Text } from '@joinery/core'
-import type { LiveDoc } from '../document/types.ts'
+import { insertTyped } from '@joinery/core/internal'
+import { limitUndo } from '@joinery/core/undo'
+import type { LiveDoc, Undo } from '../document/types.ts'
 import { listen } from './listen.ts'
+import { followAccess, type TextAccess } from './read-only.ts'
 import { applied, type Edit, editBetween, moved, rebased, relocated } from './text-edit.ts'
 import { type Field, fieldOf, type TextElement } from './text-field.ts'
 import { guardValue } from './value-guard.ts'
@@ -28,6 +31,8 @@ export interface TextOptions {
    * when the field loses focus.
    */
   readonly onSelect?: (selection: TextSelection | undefined) => void
+  /** What the browser's Undo and Redo do. By default they revert only edits of this text; pass `doc.undo` for all. */
+  readonly undo?: Pick<Undo, 'undo' | 'redo'> | undefined
 }
 
 /** The start and end of the selection, as offsets (`at`) and as text cursors. */
@@ -37,16 +42,17 @@ interface Caret {
 }
 
 /**
- * Binds a text to an input or textarea, and returns a function that unbinds it. In React, use `useText`.
+ * Binds a text to an input or textarea, and returns a function that unbinds it. The element is read-only while the user
+ * may not write the text. In React, use `useText`.
  *
  * @param doc must be ready, since it is not writable before that.
  * @param select returns the text in the document, or undefined if it does not exist.
  */
 export function bindText<S extends FieldSpecs>(
   element: TextElement,
-  doc: Pick<LiveDoc<S>, 'root' | 'change' | 'subscribe' | 'undo'>,
+  doc: Pick<LiveDoc<S>, 'root' | 'change' | 'subscribe' | 'undo'> & { readonly access?: TextAccess },
   select: (root: Fields<S>) => BoundText | undefined,
-  { onSelect }: TextOptions = {},
+  { onSelect, undo = limitUndo(doc, select) }: TextOptions = {},
 ): () => void {
   const text = (): BoundText | undefined => select(doc.root)
   const read = (): string => `${text() ?? ''}`
@@ -109,6 +115,7 @@ export function bindText<S extends FieldSpecs>(
   const ends = [
     guard.end,
     doc.subscribe(changed),
+    followAccess(element, doc.access, text),
     listen(element.ownerDocument, 'selectionchange', selected),
     listen(element, 'input', () => write()),
     listen(element, 'compositionstart', () => {
@@ -117,13 +124,14 @@ export function bindText<S extends FieldSpecs>(
     }),
     listen(element, 'compositionend', commit),
     listen(element, 'beforeinput', (event) => {
+      field.willType()
       const [, step] = (event as InputEvent).inputType.split('history')
       if (!step) return
       // Use the document's undo history: the field's native one does not know about remote edits.
       event.preventDefault()
       // Chromium has one history per page, so the event can come from keys pressed in another field.
       if (element.ownerDocument.querySelector(':read-write:focus') && !element.matches(':focus')) return
-      doc.undo[step === 'Undo' ? 'undo' : 'redo']()
+      undo[step === 'Undo' ? 'undo' : 'redo']()
     }),
     listen(element, 'blur', () => onSelect?.(undefined)),
   ]
@@ -146,7 +154,7 @@ function writeInto(text: BoundText | undefined, { removals, insertion }: ReturnT
     text?.delete(each.at, each.removed)
     at = moved(at, each)
   }
-  text?.insert(at, insertion.inserted)
+  if (text) insertTyped(text, at, insertion.inserted)
 }
 
 function caretIn({ selection, text: { length } }: Field, text: BoundText | undefined): Caret | undefined {

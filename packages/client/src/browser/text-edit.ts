@@ -46,6 +46,13 @@ export function applied(text: string, { at, removed, inserted }: Edit): string {
   return text.slice(0, at) + inserted + text.slice(at + removed)
 }
 
+/** Extends an edit of `text` to a range, if it lies within that range. */
+export function widened(edit: Edit, text: string, [from = 0, to = 0]: readonly number[]): Edit {
+  const end = edit.at + edit.removed
+  if (edit.at < from || end > to) return edit
+  return { at: from, removed: to - from, inserted: text.slice(from, edit.at) + edit.inserted + text.slice(end, to) }
+}
+
 /** Maps a position through an edit. A position inside the removed range moves to its start. */
 export function moved(position: number, { at, removed, inserted }: Edit): number {
   if (position <= at) return position

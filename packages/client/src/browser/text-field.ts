@@ -1,6 +1,6 @@
 /** Wraps an input or textarea element that displays a document's text field. */
 import { lineBreaks } from './line-breaks.ts'
-import { applied, type Edit } from './text-edit.ts'
+import { applied, type Edit, widened } from './text-edit.ts'
 
 /** A form control that can be bound to a collaborative text. */
 export type TextElement = HTMLInputElement | HTMLTextAreaElement
@@ -12,6 +12,8 @@ export interface Field {
   readonly selection: readonly number[] | undefined
   /** Displays `text` and optionally sets the selection. */
   show(text: string, selection?: readonly number[]): void
+  /** Call before input, so that `typed` replaces the whole selection even if the input repeats a part of it. */
+  willType(): void
   /** Returns the user's input since the last `show` or `typed` call, as an edit of the text. */
   typed(): Edit | undefined
 }
@@ -19,6 +21,7 @@ export interface Field {
 export function fieldOf(element: TextElement, text: string): Field {
   const breaks = lineBreaks(element.tagName !== 'INPUT')
   let shown = ''
+  let replaced: number[] | undefined
   const field = {
     text,
     get selection(): number[] | undefined {
@@ -32,17 +35,25 @@ export function fieldOf(element: TextElement, text: string): Field {
       element.value = next
       field.text = next
       shown = element.value
+      replaced = undefined
       if (second === undefined) return
       element.setSelectionRange(first, second, selectionDirection ?? undefined)
       element.scrollTop = scrollTop
+    },
+    willType() {
+      replaced = field.selection
     },
     typed() {
       const { value, selectionEnd } = element
       if (value === shown) return undefined
       shown = value
       const edit = breaks.edit(field.text, value, selectionEnd ?? undefined)
-      if (edit) field.text = applied(field.text, edit)
-      return edit
+      const before = field.text
+      const range = replaced
+      replaced = undefined
+      if (!edit) return undefined
+      field.text = applied(before, edit)
+      return range ? widened(edit, before, range) : edit
     },
   }
   field.show(text)

@@ -162,15 +162,19 @@ export class Connection {
     const { auth, features, named } = this.#options
     if (this.#asking || this.#closed) return
     this.#asking = true
+    // If `auth` fails, the network is probably down. That says nothing about who is signed in.
+    let code: 'CLIENT_OFFLINE' | 'CLIENT_UNAUTHENTICATED' = 'CLIENT_OFFLINE'
     try {
-      this.#setKey(typeof auth === 'function' ? await auth() : (auth ?? ''))
+      const key = typeof auth === 'function' ? await auth() : (auth ?? '')
+      code = 'CLIENT_UNAUTHENTICATED'
+      this.#setKey(key)
       if (named) await named
       if (hookOf(features, 'offline')) queueMicrotask(() => this.changed())
       else if (!this.#closed)
         this.#socket = connectWebSocket({ ...this.#options, onError: (cause) => this.failed(cause) })
     } catch (cause) {
       this.#failed = true
-      this.error = new ClientError('CLIENT_UNAUTHENTICATED', `no usable key or token${reasonOf(cause)}`, { cause })
+      this.error = new ClientError(code, `no usable key or token${reasonOf(cause)}`, { cause })
       this.#askLater()
       this.#options.onChange()
     } finally {

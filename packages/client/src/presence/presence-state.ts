@@ -89,7 +89,14 @@ export class PresenceState implements DocPresence {
     for (const [, each] of parts) state = isObject(state) && isObject(each) ? { ...state, ...each } : each
     const bytes = encodeState(state)
     const { presenceBytesMax } = this.#options.limits
-    if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence must be at most ${presenceBytesMax} bytes`)
+    if (bytes.length > presenceBytesMax) {
+      const problem = `presence must be at most ${presenceBytesMax} bytes`
+      if (owner === this) refuse('CLIENT_ARGUMENT', problem)
+      // Bindings publish in effects and editor updates, where an error would break the page.
+      console.warn(`Joinery: ${problem}`)
+      if (copy !== undefined) this.setPart(owner, withoutLargest(copy))
+      return
+    }
     this.#parts = parts
     this.#state = bytes
     this.#sendSoon()
@@ -182,6 +189,12 @@ export class PresenceState implements DocPresence {
 
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+function withoutLargest(part: unknown): unknown {
+  const size = (member: unknown): number => encodeState(member).length
+  const [largest, ...rest] = isObject(part) ? Object.entries(part).sort((a, b) => size(b) - size(a)) : []
+  return largest && Object.fromEntries(rest)
 }
 
 const encodeState = (state: unknown): Uint8Array => encodeUtf8(JSON.stringify(state) ?? '')

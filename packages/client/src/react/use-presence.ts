@@ -7,8 +7,8 @@ import type { LiveDoc, OpenDoc } from '../document/types.ts'
 /**
  * Returns the other clients in the document with their states, and re-renders when they change.
  *
- * @param mine merged into this client's state while the component is mounted, and compared by value. Throws
- *   `CLIENT_ARGUMENT` if the state exceeds `presenceBytesMax`.
+ * @param mine merged into this client's state while the component is mounted, and compared by value. If the state
+ *   would exceed `presenceBytesMax`, its largest members are left out, with a warning.
  */
 export function usePresence<P = JsonValue>(doc: Pick<LiveDoc, 'presence'>, mine?: P): readonly PresencePeer<P>[] {
   const { presence } = doc

@@ -1,9 +1,11 @@
 /** A hook for collaborative text fields. */
 import type { FieldSpecs, Fields, JsonValue } from '@joinery/core'
-import { useEffect, useRef, useState } from 'react'
+import { useEffect, useRef, useState, useSyncExternalStore } from 'react'
+import { never } from '../binding/no-ops.ts'
+import { mayWriteText } from '../browser/read-only.ts'
 import { type BoundText, bindText, type TextOptions, type TextSelection } from '../browser/text-binding.ts'
 import type { TextElement } from '../browser/text-field.ts'
-import type { LiveDoc } from '../document/types.ts'
+import type { LiveDoc, OpenDoc } from '../document/types.ts'
 
 export type { TextSelection }
 
@@ -16,7 +18,7 @@ export interface TextProps {
   readonly ref: (element: TextElement | null) => void
   /** The text at the first render. Later changes are written to the element directly. */
   readonly defaultValue: string
-  /** True until the document is ready. */
+  /** True until the document is ready, and while the user may not write the text. */
   readonly readOnly: boolean
 }
 
@@ -35,6 +37,9 @@ export function useText<S extends FieldSpecs>(
   const [element, setElement] = useState<TextElement | null>(null)
   const text = select(doc.root)
   const [defaultValue] = useState(() => `${text ?? ''}`)
+  const { access } = doc as Partial<OpenDoc>
+  const mayWrite = () => mayWriteText(access, text)
+  const isWritable = useSyncExternalStore(access?.subscribe ?? never, mayWrite, mayWrite)
   const latest = useRef({ select, options })
   useEffect(() => {
     latest.current = { select, options }
@@ -44,7 +49,8 @@ export function useText<S extends FieldSpecs>(
     if (element === null) return
     return bindText(element, doc, (root) => latest.current.select(root), {
       onSelect: (selection) => latest.current.options.onSelect?.(selection),
+      undo: latest.current.options.undo,
     })
   }, [element, doc, text])
-  return { ref: setElement, defaultValue, readOnly: !doc.isReady }
+  return { ref: setElement, defaultValue, readOnly: !(doc.isReady && isWritable) }
 }

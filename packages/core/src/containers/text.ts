@@ -130,9 +130,14 @@ export class Text extends TextContent {
   }
 
   override insert(position: number, text: string): void {
-    // Typing by position in a plain text writes no separators, which would make source code a quarter larger.
-    const isRichOrRequest = this.observer !== undefined || this[$.place].site.observes !== undefined
-    if (!isRichOrRequest || !this.#mayReplace() || !this.#replacesWord(position, text)) super.insert(position, text)
+    // A program's edits of a plain text write no separators, which would make source code a quarter larger.
+    if (this.observer || this[$.place].site.observes) this[$.insertTyped](position, text)
+    else super.insert(position, text)
+  }
+
+  /** Like `insert`, but keeps a word that replaces another apart from concurrent replacements. @internal */
+  [$.insertTyped](position: number, text: string): void {
+    if (text === '' || !this.#mayReplace() || !this.#replacesWord(position, text)) super.insert(position, text)
     else this.#insertSeparated(position > 0 ? unitAt(this, position - 1) : undefined, text)
   }
 
@@ -207,4 +212,10 @@ export class Text extends TextContent {
     this.#deleted = unit
     this.#deletedIn = this[$.place].site.first
   }
+}
+
+/** Inserts what a person has typed into an editor. */
+export function insertTyped(text: Pick<Text, 'insert'>, position: number, typed: string): void {
+  if (text instanceof Text) text[$.insertTyped](position, typed)
+  else text.insert(position, typed)
 }

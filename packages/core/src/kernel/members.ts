@@ -60,6 +60,7 @@ export const holdsContainers: unique symbol = /* @__PURE__ */ Symbol.for('joiner
 export const insert: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insert')
 export const insertBehind: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertBehind')
 export const insertBehindSlot: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertBehindSlot')
+export const insertTyped: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertTyped')
 export const insertContent: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertContent')
 export const insertIds: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertIds')
 export const insertSlots: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertSlots')

@@ -334,12 +334,14 @@ export abstract class KeyedEdits extends KeyedValues {
     if (!container) return []
     if (this.observer?.keeps?.(key)) return [key]
     if (!this.#isKept(container)) return []
+    // Only a record needs its first content. From any other value, its creator can take back their own part.
+    const isRichText = container[$.find]?.('formats', tags.ormap) && container[$.find]?.('text', tags.text)
+    const isRecord = tag === tags.ormap || (tag === tags.struct && !isRichText)
     // If two users created the value concurrently, each user can undo their own writes to it.
     const slot = this.slots.get(key, container[$.tag])
     const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
-    // `isConcurrent` is also true for concurrent edits of an existing value. Keep an existing record or map, so that
-    // its other fields are not lost.
-    return isConcurrent && (slot?.isNew || (tag !== tags.struct && tag !== tags.ormap)) ? [] : [key]
+    // `isConcurrent` is also true for concurrent edits of an existing value.
+    return isRecord && !(isConcurrent && slot?.isNew) ? [key] : []
   }
 
   /** Redo hides exactly what undo has shown. Edits by others then stay in the hidden value. */

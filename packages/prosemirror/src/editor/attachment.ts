@@ -37,7 +37,6 @@ export interface Source {
   /** Undefined if the text does not exist. */
   readonly text: RichText | undefined
   readonly mayWrite: boolean
-  readonly separateStarts: boolean
   change(mutate: () => void, options: { readonly undo: boolean }): void
   onError(error: unknown): void
 }
@@ -345,7 +344,7 @@ export class Attachment {
     let binding = present
     if (suggest === undefined) {
       for (const edit of editsOf(transforms)) {
-        const writer = this.#source.separateStarts ? separatingWriter(text, binding.doc) : text.replace.bind(text)
+        const writer = separatingWriter(text, binding.doc)
         const write = (): Binding => binding.write(edit, text, writer, this.#repairs)
         binding = aroundEdits.get(this.#view)?.(edit, binding, text, write) ?? write()
       }

@@ -8,7 +8,7 @@ import { type RefObject, useEffect, useRef, useState } from 'react'
 import { cursorsPlugin } from '../cursors.ts'
 import { editingPlugins } from '../editing/keys.ts'
 import { richTextSchema } from '../editing/schema.ts'
-import { type BoundDocument, richTextPlugin } from '../plugin.ts'
+import { type BoundDocument, richTextPlugin, undoOf } from '../plugin.ts'
 import type { UndoSteps } from '../undo.ts'
 
 /** The document interface that the hook requires. */
@@ -30,7 +30,7 @@ export interface UseRichTextOptions {
   readonly label?: string
   /** Prevents the user from editing. Remote changes still appear. */
   readonly readOnly?: boolean
-  /** Replaces `doc.undo` in this editor, such as a result of `limitUndo`. Read when the editor is created. */
+  /** What undo reverts: by default, only edits of this text. Pass `doc.undo` for all. Read when the editor is created. */
   readonly undo?: UndoSteps | undefined
 }
 
@@ -59,15 +59,17 @@ export function useRichText<R>(
   latest.current = { select, options }
   const { schema = richTextSchema, readOnly = false } = options
   const { name, color } = options.user ?? {}
+  const view = shown?.view
   useEffect(() => {
     if (!ref.current) return
-    const { label = 'Text', plugins = [], undo = doc.undo } = latest.current.options
+    const text = (root: R) => latest.current.select(root)
+    const { label = 'Text', plugins = [], undo = undoOf(doc, text) ?? doc.undo } = latest.current.options
     const follow = new Plugin({ view: () => ({ update: (view) => setShown({ view, state: view.state }) }) })
     const view = new EditorView(ref.current, {
       state: EditorState.create({
         schema,
         plugins: [
-          richTextPlugin(doc, (root) => latest.current.select(root), { undo }),
+          richTextPlugin(doc, text, { undo }),
           ...(name !== undefined && color !== undefined ? [cursorsPlugin(doc.presence, { name, color })] : []),
           ...plugins,
           ...editingPlugins(schema, undo),
@@ -85,7 +87,7 @@ export function useRichText<R>(
   }, [doc, schema, name, color])
   useEffect(() => {
     // Make the view re-evaluate `editable`.
-    if (shown?.view && shown.view.editable === readOnly) shown.view.updateState(shown.view.state)
-  }, [shown, readOnly])
-  return { ref, view: shown?.view, state: shown?.state }
+    if (view?.editable === readOnly) view.updateState(view.state)
+  }, [view, readOnly])
+  return { ref, view, state: shown?.state }
 }

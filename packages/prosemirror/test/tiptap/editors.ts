@@ -13,20 +13,16 @@ export type BoundEditor = Editor & { readonly shared: Shared; readonly errors: u
 export interface Setup {
   readonly kit?: Partial<StarterKitOptions>
   readonly extensions?: readonly AnyExtension[]
-  readonly separateStarts?: boolean
 }
 
 export const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-export function createEditor(
-  shared: Shared,
-  { kit, extensions = [], separateStarts = false }: Setup = {},
-): BoundEditor {
+export function createEditor(shared: Shared, { kit, extensions = [] }: Setup = {}): BoundEditor {
   const errors: unknown[] = []
   const binding = Extension.create({
     name: 'binding',
     addProseMirrorPlugins: () => [
-      richTextPlugin(shared, ({ body }) => body, { separateStarts, onError: (error) => errors.push(error) }),
+      richTextPlugin(shared, ({ body }) => body, { onError: (error) => errors.push(error) }),
       suggestionsPlugin(shared, { by: shared.actor.id }),
     ],
   })

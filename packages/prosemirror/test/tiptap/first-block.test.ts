@@ -5,7 +5,7 @@ import { typedIn } from '@joinery/core'
 import { describe, expect, test } from 'vitest'
 import { type BoundEditor, behind, exchange, pair, settled, type, withTop } from './editors.ts'
 
-const setup = { separateStarts: true, kit: { trailingNode: false } } as const
+const setup = { kit: { trailingNode: false } } as const
 
 const beginnings = {
   'one line': (editor, name) => type(editor, `${name}1`),
@@ -92,8 +92,8 @@ test.each([
 
 test.each([
   ['without the option', {}],
-  ['in an editor of one paragraph', { ...withTop({ content: 'paragraph' }), separateStarts: true }],
-  ['in an editor without blocks', { ...withTop({ content: 'text*' }), separateStarts: true }],
+  ['in an editor of one paragraph', { ...withTop({ content: 'paragraph' }) }],
+  ['in an editor without blocks', { ...withTop({ content: 'text*' }) }],
 ])('both users share the first line %s', async (_, shared) => {
   const [a, b] = await pair([], { ...shared, kit: { ...('kit' in shared && shared.kit), trailingNode: false } })
   type(a, 'a')

@@ -113,13 +113,11 @@ test('only commands delete characters, and every editor equals a fresh one', asy
   const names = fc.array(fc.constantFrom(...(Object.keys(setups) as Name[])), { minLength: 3, maxLength: 3 })
   const steps = fc.array(step, { maxLength: 30, size: 'max' })
   await fc.assert(
-    fc.property(names, fc.boolean(), fc.nat({ max: 3 }), steps, async (chosen, isNew, separating, history) => {
+    fc.property(names, fc.boolean(), steps, async (chosen, isNew, history) => {
       const docs = ['a', 'b', 'c'].map(makeDoc)
       if (!isNew) setContent(docs[0] as (typeof docs)[0], start)
       meet(...docs)
-      const editors = docs.map((doc, i) =>
-        createEditor(doc, { ...setups[chosen[i] as Name], separateStarts: i < separating }),
-      )
+      const editors = docs.map((doc, i) => createEditor(doc, setups[chosen[i] as Name]))
       try {
         await Promise.all(editors.map((editor) => new Promise((resolve) => editor.on('create', resolve))))
         await play(editors, history)
