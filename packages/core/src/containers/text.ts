@@ -12,10 +12,11 @@ import { formatElementId, formatElementIds } from '../kernel/lists/element-id.ts
 import type { Ids } from '../kernel/lists/runs.ts'
 import { revertSequence } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import { isPending, sees } from '../kernel/seen.ts'
 import { SELF } from '../kernel/site.ts'
 import { added, NOTHING_YET } from '../lists.ts'
-import { isReproducible, sideOf, unitAt } from '../rich/units.ts'
+import { sideOf, unitAt } from '../rich/units.ts'
 import { LEFT } from '../sequence/spans.ts'
 import { TextContent } from './text-content.ts'
 

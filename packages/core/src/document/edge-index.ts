@@ -95,13 +95,13 @@ export class EdgeIndex {
   /** The edges that begin at a node. */
   from(node: string): string[] {
     this.#refresh()
-    return [...(this.#from.get(node) ?? [])].filter((id) => this.#isShown(id))
+    return this.#sorted(this.#from.get(node)).filter((id) => this.#isShown(id))
   }
 
   /** The edges that end at a node. */
   to(node: string): string[] {
     this.#refresh()
-    return [...(this.#to.get(node) ?? [])].filter((id) => this.#isShown(id))
+    return this.#sorted(this.#to.get(node)).filter((id) => this.#isShown(id))
   }
 
   /** Returns a node's incoming and outgoing edges, including hidden ones. */
@@ -123,7 +123,11 @@ export class EdgeIndex {
   /** Returns the edges that are hidden because they would form a cycle. */
   hidden(): string[] {
     this.#refresh()
-    return [...this.#inTheWay]
+    return this.#sorted(this.#inTheWay)
+  }
+
+  #sorted(edges: Iterable<string> = []): string[] {
+    return this.#edges[$.presences].sorted([...edges])
   }
 
   /** Whether there is a path from one node to another. */

@@ -14,6 +14,7 @@ import type { Stamp, Write } from '../kernel/registers/writes.ts'
 import type { VoidEdit } from '../kernel/repairs.ts'
 import { hasContent } from '../kernel/shared-edit-marks.ts'
 import { SELF, type Site } from '../kernel/site.ts'
+import * as tags from '../types/tag-numbers.ts'
 import { type Generation, integerOf, NEVER_REMOVED } from './generation.ts'
 
 /** A map's entry. */
@@ -114,7 +115,10 @@ export class Existence extends DotWrites {
   }
 
   #now(site: Site): number {
-    return Math.max(Math.floor(site.time() / 1000), generationFor(this.#value).created + 1, this.created + 1)
+    const now = Math.floor(site.time() / 1000)
+    // A map lists its values by this time, so those of one millisecond get different ones.
+    if (this.#value[$.place].parent?.[$.tag] === tags.ormap) site.createdLast = Math.max(now, site.createdLast + 1)
+    return Math.max(now, site.createdLast, generationFor(this.#value).created + 1, this.created + 1)
   }
 
   /** Existence is written before an edit, so an absent value with content is one that returns. */

@@ -54,6 +54,8 @@ export class Site {
   declare format: number
   /** The latest timestamp accepted in decoded input. */
   timeMax: number = Infinity
+  /** The creation time that was last given to a value of a map, in milliseconds. @internal */
+  createdLast = 0
   /** The number of containers created so far. */
   made = 0
   /** During a rollback: the number of containers that existed before the changes being rolled back. */

@@ -43,7 +43,7 @@ export class PlainMap extends CausalContainer implements PlainValues {
   }
 
   keys(): string[] {
-    return this.#writes.keys()
+    return this.#writes.keys().sort()
   }
 
   getLww(key: string): JsonValue | undefined {
@@ -68,8 +68,7 @@ export class PlainMap extends CausalContainer implements PlainValues {
   }
 
   toJSON(): JsonValue {
-    const keys = this.keys().sort()
-    return Object.fromEntries(keys.map((key) => [key, this.getLww(key) as JsonValue]))
+    return Object.fromEntries(this.keys().map((key) => [key, this.getLww(key) as JsonValue]))
   }
 
   #tell(key: string): void {

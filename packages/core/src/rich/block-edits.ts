@@ -4,6 +4,7 @@ import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { textChanges } from '../diff/text.ts'
 import type { TextChange } from '../diff/words.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import type { Text } from '../types/text.ts'
 import { addHidden, closeBlocks, endUnitAt } from './block-ends.ts'
 import { firstBlockOf, hasMoves, keepingOrder, setPlace } from './block-order.ts'
@@ -15,7 +16,7 @@ import { INSIDE, REMOVED } from './names.ts'
 import { addSlot } from './places.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 import { insertUnits, typeAt } from './type-at.ts'
-import { isReproducible, keepsReleasedBytes } from './units.ts'
+import { keepsReleasedBytes } from './units.ts'
 
 /** A deferred text edit at a position. */
 interface Edit {

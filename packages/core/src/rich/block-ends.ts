@@ -4,11 +4,12 @@
  */
 import { unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import type { Text } from '../types/text.ts'
 import { MARKER } from './blocks.ts'
 import type { FormatIndex } from './format-index.ts'
 import { PLACE } from './names.ts'
-import { hiddenAt, isReproducible, sideOf, unitAt } from './units.ts'
+import { hiddenAt, sideOf, unitAt } from './units.ts'
 
 const isBlockEnd = (text: Text, position: number): boolean =>
   position === text.length || text.slice(position, position + 1) === MARKER

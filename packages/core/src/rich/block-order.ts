@@ -1,6 +1,7 @@
 /** Moves blocks, and keeps their display order while their text is edited. */
 
 import type { JsonValue } from '../codec/json.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import type { FormatWriter } from './format-writer.ts'
 import type { Wanted } from './formats.ts'
 import type { Move } from './gaps.ts'
@@ -9,7 +10,7 @@ import { movedBehind, originsOf, ranksOf, shiftedUp } from './order.ts'
 import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
 import type { StoredBlock } from './stored-blocks.ts'
-import { isReproducible, keepsReleasedBytes } from './units.ts'
+import { keepsReleasedBytes } from './units.ts'
 
 export const hasMoves = (index: RichIndex): boolean => index.rare.some(({ name }) => name === PLACE)
 

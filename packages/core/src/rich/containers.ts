@@ -3,10 +3,10 @@
 import { isSameJson } from '../codec/difference.ts'
 import { unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { type Attributes, headOf, isSameHead, type NodeHead, type Wrapper } from './blocks.ts'
 import { changedHead, mergedHead, type TimedHead, typeInside } from './merge/heads.ts'
-import { isReproducible } from './units.ts'
 
 export const AROUND = '/in'
 const NONE: readonly Container[] = []

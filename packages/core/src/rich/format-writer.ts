@@ -5,6 +5,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { after, repeatedTime, type Stamp } from '../kernel/registers/writes.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import { SELF } from '../kernel/site.ts'
 import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -18,7 +19,6 @@ import { INSIDE, isMark, TYPE } from './names.ts'
 import type { RichIndex } from './rich-index.ts'
 import { coveredBy } from './runs.ts'
 import { tableHistory } from './tables/in-table.ts'
-import { isReproducible } from './units.ts'
 
 const authorOf = (key: string): string => key.split('.')[1] as string
 

@@ -1,16 +1,11 @@
 /** Looks up the code units of a text, including tombstones, by their dots. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import { isReservedActor } from '../causality/reserved-actors.ts'
 import type { TextContent } from '../containers/text-content.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { SELF } from '../kernel/site.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import { firstWhere } from '../lists.ts'
 import { ROOT } from '../sequence/spans.ts'
-
-/** Whether initial content or a migration is being written. Both are hashed, so their bytes must never vary. */
-export const isReproducible = (container: Container): boolean =>
-  isReservedActor(container[$.place].site.actors.id(SELF))
 
 /** Whether e16ee86a, which has only format 1, can make the same write. Even a block that it misplaces must match. */
 export const keepsReleasedBytes = (container: Container): boolean =>

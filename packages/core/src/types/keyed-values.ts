@@ -97,7 +97,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   }
 
   /** @internal */
-  protected get [$.presences](): Presences {
+  get [$.presences](): Presences {
     this[$.ensureRead]()
     this.#presences ??= new Presences(this[$.place].site)
     return this.#presences

@@ -212,8 +212,12 @@ export class OrMap<
     return this[$.presences].has(key) && !this[$.isRest](key)
   }
 
-  /** Returns the keys. Their order may differ between replicas. */
+  /** Returns the keys in the same order on every replica: those of plain values by name, then the others by creation. */
   keys(): string[] {
+    return this[$.presences].sorted(this.#keys())
+  }
+
+  #keys(): string[] {
     const keys = this[$.presences].keys()
     return this[$.hidesRests] ? keys.filter((key) => !this[$.isRest](key)) : keys
   }
@@ -239,7 +243,7 @@ export class OrMap<
 
   /** The number of keys in the map. */
   get size(): number {
-    return this.slots.isEmpty ? this.plain.size : this.keys().length
+    return this.slots.isEmpty ? this.plain.size : this.#keys().length
   }
 
   /** If replicas wrote values of different types to a key, returns all of them except the visible one. */
@@ -273,7 +277,7 @@ export class OrMap<
     const unread = this.values?.json ? undefined : this[$.unreadJson]()
     if (unread !== undefined) return unread as Record<string, MemberJson<H>>
     return Object.fromEntries(
-      this.keys()
+      this.#keys()
         .sort()
         .map((key) => [key, this[$.json](key, this[$.presences].shown(key))]),
     ) as Record<string, MemberJson<H>>

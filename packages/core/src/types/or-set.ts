@@ -26,6 +26,7 @@ import * as $ from '../kernel/members.ts'
 import { mentionsActor } from '../kernel/registers/writes.ts'
 import { repeatMembers } from '../kernel/repeated-values.ts'
 import type { Repeater } from '../kernel/repetition.ts'
+import { isReproducible } from '../kernel/reproducible.ts'
 import { isPending, isPrivate, knows, sees } from '../kernel/seen.ts'
 import { type Additions, readAdditions, writeAdditions } from '../kernel/sets/additions.ts'
 import { ElementTable } from '../kernel/sets/element-table.ts'
@@ -179,9 +180,9 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     return this.#table.size
   }
 
-  /** Returns the elements. Their order may differ between replicas. */
+  /** Returns the elements in the order of `toJSON`. */
   values(): IterableIterator<T> {
-    return this.#table.elems()
+    return isReproducible(this) ? this.#table.elems() : this.toJSON().values()
   }
 
   /** The same as `values`, as in a `Set`. */

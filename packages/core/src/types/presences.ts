@@ -1,8 +1,10 @@
 /** Tracks which keys of a map are present, and which type is visible under each: the one written last. */
 
+import { isReservedActor } from '../causality/reserved-actors.ts'
+import { existenceOf, isPresent } from '../format-2/existence.ts'
 import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
 import { compareWrites, type Write } from '../kernel/registers/writes.ts'
-import type { Site } from '../kernel/site.ts'
+import { SELF, type Site } from '../kernel/site.ts'
 import { Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
 
@@ -31,7 +33,27 @@ export class Presences {
     return this.slots.of(key).some(({ state }) => state.dot !== 0)
   }
 
-  /** Returns the present keys. Their order may differ between replicas. */
+  /** Sorts present keys alike on all replicas: by the creation time of their values, if they have one, then by name. */
+  sorted(keys: string[]): string[] {
+    // Seeds and migrations are named by their hash, which must not change between releases.
+    if (isReservedActor(this.#site.actors.id(SELF))) return keys
+    keys.sort()
+    if (this.slots.isEmpty) return keys
+    const createdOf = (key: string): number =>
+      Math.max(
+        0,
+        ...this.slots
+          .of(key)
+          .filter(isPresent)
+          .map((slot) => existenceOf(slot).created),
+      )
+    return keys
+      .map((key) => [key, createdOf(key)] as const)
+      .sort((a, b) => a[1] - b[1])
+      .map(([key]) => key)
+  }
+
+  /** Returns the present keys, in an order that may differ between replicas. */
   keys(): string[] {
     if (this.slots.isEmpty) return this.plain.keys()
     const keys = new Set<string>(this.plain.keys())

@@ -4,7 +4,7 @@ import { textChanges } from '../../diff/text.ts'
 import { type TextChange, wordChanges } from '../../diff/words.ts'
 import type { Container } from '../../kernel/container.ts'
 import { matchElements, type Origin } from '../../kernel/lists/match-elements.ts'
-import { isReproducible } from '../../rich/units.ts'
+import { isReproducible } from '../../kernel/reproducible.ts'
 import type { Term } from './terms.ts'
 
 /** Pairs equal items. An edited item counts as a new one. */

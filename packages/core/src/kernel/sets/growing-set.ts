@@ -8,6 +8,7 @@ import type { Apply, StandaloneCodec } from '../contract.ts'
 import * as $ from '../members.ts'
 import { repeatMembers } from '../repeated-values.ts'
 import type { Repeater } from '../repetition.ts'
+import { isReproducible } from '../reproducible.ts'
 import { plainCodec } from '../standalone.ts'
 import { Elems, readElems } from './elems.ts'
 
@@ -45,9 +46,9 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     return this[$.elems].size
   }
 
-  /** Returns the elements in the order in which this replica received them. */
+  /** Returns the elements in the order of `toJSON`. */
   values(): IterableIterator<T> {
-    return this[$.elems].values()
+    return isReproducible(this) ? this[$.elems].values() : this.toJSON().values()
   }
 
   /** The same as `values`, as in a `Set`. */

@@ -1,7 +1,8 @@
 /** Reorders rows and columns before `set()` diffs blocks, so that a moved column does not look like text edits. */
+
+import { isReproducible } from '../../kernel/reproducible.ts'
 import { pushTo } from '../../lists.ts'
 import { type Block, MARKER, unitsOf } from '../blocks.ts'
-import { isReproducible } from '../units.ts'
 import { editTables } from './edit.ts'
 import { type Axis, byAxis, type Cell, COLUMNS, type Grid, gridOf, ROWS, type Table, tablesIn } from './grid.ts'
 import { writeArranged } from './settle.ts'

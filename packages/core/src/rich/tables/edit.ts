@@ -1,8 +1,8 @@
 /** Records edits to a table's structure. The first such edit assigns ids to its rows and columns. */
 
 import { unrecorded } from '../../kernel/container.ts'
+import { isReproducible } from '../../kernel/reproducible.ts'
 import type { Block } from '../blocks.ts'
-import { isReproducible } from '../units.ts'
 import { cellsAround, gridsIn, spanOf } from './grid.ts'
 import { writeLabels } from './label-writer.ts'
 import { columnsKey, deletedKey, type Label, needsArranging } from './labels.ts'

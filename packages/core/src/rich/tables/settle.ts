@@ -1,6 +1,6 @@
 /** Writes the computed table layout back to the document. This has no visible effect, so it is not undoable. */
 import { unrecorded } from '../../kernel/container.ts'
-import { isReproducible } from '../units.ts'
+import { isReproducible } from '../../kernel/reproducible.ts'
 import { gridsIn } from './grid.ts'
 import { writeLabels } from './label-writer.ts'
 import { columnsKey } from './labels.ts'
