@@ -81,3 +81,17 @@ test('an edit gives exactly the text that was asked for, whatever has merged bef
   })
   await fc.assert(property, { numRuns: 200 })
 })
+
+test('a text that gets a language keeps earlier and concurrent edits, also after undo', () => {
+  const { ann, ben, sync } = team(defineSchema({ data: field }), (root) => about(root).set('A gide'))
+  const value = () => ben.doc.root.data.node(`${EX}a`).get('about')
+  ann.edit((root) => about(root).insert(2, 'field '))
+  sync()
+  ann.edit(({ data }) => data.node(`${EX}a`).set('about', { '@value': 'A field gide', '@language': 'en' }))
+  ben.edit((root) => about(root).insert(9, 'u'))
+  sync()
+  expect(value()).toEqual({ '@value': 'A field guide', '@language': 'en' })
+  ann.undo()
+  sync()
+  expect(value()).toBe('A field guide')
+})

@@ -8,13 +8,16 @@ import type { OrMap } from '../../types/or-map.ts'
 import * as tags from '../../types/tag-numbers.ts'
 import type { Mode } from './rules.ts'
 import { EditedSequence } from './sequence.ts'
-import { idOf, isList, isTerm, type Term } from './terms.ts'
+import { idOf, isList, isTerm, prefixOf, type Term } from './terms.ts'
 
 /**
  * The keys of a property's values, each with the last parts of the keys of its edits. Those of a text in one of several
  * languages start with a tab: unlike the others, they do not mark the property as having one value.
  */
 export type ValueKeys = Map<string, string[]>
+
+/** The last part of the key under which a text's language or datatype replaces that of its original. */
+export const TAG = '@'
 
 /** Groups the keys of a node by predicate and value. */
 export function groupKeys(keys: readonly string[]): Map<string, ValueKeys> {
@@ -56,6 +59,12 @@ export function writesOf(node: OrMap, key: string): readonly Write[] {
   return writes.length < 3 ? writes : writes.toSorted((a, b) => compareWrites(node[$.place].site, b, a))
 }
 
+/** Returns a literal with another prefix. */
+export function retagged(term: Term, tag: unknown): Term {
+  const prefix = prefixOf(term)
+  return prefix !== undefined && typeof tag === 'string' && prefixOf(tag) === tag ? tag + term.slice(prefix.length) : term
+}
+
 const isPlain = ({ mode, term }: Written): boolean => !mode && !isList(term)
 
 /**
@@ -72,9 +81,11 @@ export function readEntries(node: OrMap, key: string, keys: ValueKeys, isPerLang
   })
   const replacements = writes.filter(({ isReplacement }) => isReplacement)
   if (replacements.length > 0) return withoutFallbacks(replacements).map(unedited)
-  const original = writes.find(({ mode }) => mode) ?? writes[0]
+  const written = writes.find(({ mode }) => mode) ?? writes[0]
+  const tag = keys.get(key)?.includes(TAG) && node.getLww(`${key}\t${TAG}`)
+  const original = written && tag ? { ...written, term: retagged(written.term, tag) } : written
   const { term = key.includes('\t[') ? [] : '"', mode, timeMicros = -1 } = original ?? {}
-  const all = keys.get(key) ?? []
+  const all = keys.get(key)?.filter((edit) => edit !== TAG) ?? []
   if (all.length === 0 || idOf(term) !== undefined) return original ? [unedited(original)] : []
   const edits = all.filter((edit) => edit[0] !== '\t')
   if (edits.length === 0) {

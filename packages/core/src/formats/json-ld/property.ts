@@ -1,10 +1,11 @@
 /** Reads and writes the stored values of one property of a node. */
 import { normalizeJson } from '../../codec/json.ts'
 import { takesMore } from '../../codec/utf8.ts'
+import { isReproducible } from '../../kernel/reproducible.ts'
 import * as limits from '../../limits.ts'
 import { pushTo } from '../../lists.ts'
 import type { OrMap } from '../../types/or-map.ts'
-import { type Entry, readEntries, type ValueKeys } from './entries.ts'
+import { type Entry, readEntries, retagged, TAG, type ValueKeys } from './entries.ts'
 import { byText, hasOrder, inOrder, isReordered, ORDERED_VALUES_MAX, writeOrder } from './order.ts'
 import { type Mode, obeys, type Rule, slotOf } from './rules.ts'
 import { EditedSequence } from './sequence.ts'
@@ -142,6 +143,7 @@ export class Property {
       if (entry === undefined) missing.add(i)
       else kept.add(entry.key)
     }
+    if (mode === 'text' && missing.has(0) && this.#retag(terms[0] as Term, kept)) missing.clear()
     const versions = this.#newVersions(
       mode,
       [...spare.values()].flat(),
@@ -155,6 +157,16 @@ export class Property {
     for (const [i, term] of terms.entries())
       if (missing.has(i) && !versions.has(term)) kept.add(this.#add(term, mode, kept))
     if (terms.length === 0 && this.#keys.size > 0) this.#node().remove(this.#predicate)
+  }
+
+  /** Changes only the language or datatype of the text, if that gives `term`. Concurrent edits then still apply. */
+  #retag(term: Term, kept: Set<string>): boolean {
+    const [node, [entry], tag] = [this.#node(), this.shown, prefixOf(term)]
+    if (entry?.mode !== 'text' || !node.has(entry.key) || isReproducible(node)) return false
+    if (tag === undefined || retagged(entry.term, tag) !== term) return false
+    node.setLww(`${entry.key}\t${TAG}`, tag)
+    kept.add(entry.key)
+    return true
   }
 
   /** Returns the keys of the hidden values that stay, because only other languages change. */
