@@ -3,6 +3,7 @@ import type { Text } from '@joinery/core'
 import type { DocAccess } from '../document/types.ts'
 import type { TextElement } from './text-field.ts'
 
+/** The user's permissions, if the document has any. */
 export type TextAccess = Pick<DocAccess, 'mayWrite' | 'subscribe'> | undefined
 
 export function mayWriteText(access: TextAccess, text: object | undefined): boolean {

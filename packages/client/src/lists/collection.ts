@@ -92,7 +92,16 @@ function sourceFor<S extends FieldSpecs>(
   const { context, documents } = partsOf(client)
   const outbox = outboxOf(partsOf(client))
   const rowOf = rowReader(fields, migrations.length > 0 ? schema.fields : {})
-  const source = new ListSource({ context, documents, outbox, prefix, fields, rowOf, name: key })
+  const source = new ListSource({
+    context,
+    documents,
+    outbox,
+    prefix,
+    fields,
+    rowOf,
+    name: key,
+    schema: schema as Schema,
+  })
   if (![...all.values()].some((each) => each.source.prefix === prefix)) returnLostDocuments(partsOf(client), prefix)
   sources.set(client, all.set(key, { schema, source }))
   const migration = migrations.at(-1)

@@ -1,19 +1,17 @@
-/** A local cache of a collection's rows, shown or prefetched, that serves its lists offline. */
+/** A local cache of a collection's rows, shown, edited or prefetched, that serves its lists offline. */
 
-import type { ListQuery } from '@joinery/sync'
-import type { ClientContext } from '../document/context.ts'
 import { listName } from '../local/records.ts'
-import { usableStorage } from '../local/storage-error.ts'
+import { storeCode, usableStorage } from '../local/storage-error.ts'
+import { type EditedRowsOptions, editedRows } from './edited-rows.ts'
 import { fetchedRows } from './fetched-rows.ts'
 import type { RowReader, Shown } from './shown-fields.ts'
 
-export interface KnownRowsOptions {
-  readonly context: ClientContext
+export interface KnownRowsOptions extends EditedRowsOptions {
   /** The collection's name in the storage. */
   readonly name: string
-  readonly prefix: string
-  readonly fields: ListQuery['fields']
   readonly rowOf: RowReader
+  /** Whether the values of a document must stay out of the cache. */
+  readonly hides: (id: string) => boolean
 }
 
 interface Known {
@@ -27,6 +25,9 @@ interface Known {
 /** Minimum interval between writes, because each one rewrites all rows. */
 const WRITE_MS = 1_000
 
+/** The key of the time until which the stored rows include this device's edits. */
+const editedName = (scope: string, name: string): string => listName(scope, `edited ${name}`)
+
 export class KnownRows {
   readonly #options: KnownRowsOptions
   #rows = new Map<string, Known>()
@@ -38,6 +39,10 @@ export class KnownRows {
   #writtenMs = -Infinity
   /** Resolves when the stored rows have been loaded. */
   readonly ready: Promise<void>
+  /** Resolves when the rows include earlier edits. */
+  readonly #edited: Promise<void>
+  /** The scope whose rows include all saved edits. */
+  #editedScope: string | undefined
 
   constructor(options: KnownRowsOptions) {
     this.#options = options
@@ -49,6 +54,9 @@ export class KnownRows {
       .then(() => {
         this.#isLoaded = true
       })
+    this.#edited = this.#addEdited().catch((error: unknown) => {
+      if (storeCode(error) !== 'STORE_CLOSED') console.warn('Joinery: cannot add edited documents to a list', error)
+    })
   }
 
   /** The current user's rows. */
@@ -70,7 +78,7 @@ export class KnownRows {
   /** Adds the rows of prefetched documents, where they are more recent. */
   async addFetched(): Promise<void> {
     const { context, prefix, fields } = this.#options
-    await this.ready
+    await this.#edited
     const [store, { scope }] = [(await usableStorage(context))?.store, context]
     const fetched = store ? await fetchedRows(store, scope, prefix) : []
     if (scope !== context.scope) return
@@ -81,6 +89,20 @@ export class KnownRows {
       const known = rows.get(id)
       if (atMs > (known?.atMs ?? 0)) rows.set(id, { row: this.#options.rowOf(values), atMs, isFetched: !known?.row })
     }
+  }
+
+  /** Reads each edit only once, so that a row which a live list has removed stays away. */
+  async #addEdited(): Promise<void> {
+    const { context, name, hides } = this.#options
+    await this.ready
+    const [storage, { scope }] = [await usableStorage(context), context]
+    if (!storage) return
+    const sinceMs = Number((await storage.store.value(editedName(scope, name))) ?? 0)
+    const isNew = (id: string, atMs: number): boolean =>
+      scope === context.scope && atMs > Math.max(sinceMs, this.#own.get(id)?.atMs ?? 0) && !hides(id)
+    for await (const [id, row, atMs] of editedRows(storage, this.#options, isNew))
+      if (isNew(id, atMs)) this.set(id, row)
+    this.#editedScope = scope
   }
 
   set(id: string, row: Shown | undefined): void {
@@ -104,12 +126,17 @@ export class KnownRows {
     this.#writtenMs = context.host.nowMs()
     if (!this.#isLoaded) await this.ready
     const storage = await usableStorage(context)
+    const hasEdits = this.#editedScope === context.scope
     const text = JSON.stringify(
       [...this.#own].flatMap(([id, { row, atMs, isFetched }]) => (row && !isFetched ? [[id, row, atMs]] : [])),
     )
-    await storage?.store.setValue(listName(this.#scope, name), text).catch(() => {
+    const [scope, atMs] = [this.#scope, this.#writtenMs]
+    try {
+      await storage?.store.setValue(listName(scope, name), text)
+      if (hasEdits) await storage?.store.setValue(editedName(scope, name), `${atMs}`)
+    } catch {
       // Ignore write errors: the stored rows are only a cache, which the next connection refills.
-    })
+    }
   }
 
   async #resume(): Promise<void> {

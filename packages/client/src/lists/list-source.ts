@@ -1,5 +1,7 @@
 /** State shared by a collection's lists: cached rows and unsent local edits. */
+import type { Schema } from '@joinery/core'
 import type { ClientContext } from '../document/context.ts'
+import { deviceLists } from './device-lists.ts'
 import { KnownRows } from './known-rows.ts'
 import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
 import { isSameRow, type RowReader, type Shown } from './shown-fields.ts'
@@ -18,6 +20,7 @@ export interface ListSourceOptions extends Pick<OwnRowsOptions, 'documents' | 'o
   readonly context: ClientContext
   /** The collection's name in the storage. */
   readonly name: string
+  readonly schema: Schema
   readonly rowOf: RowReader
 }
 
@@ -36,7 +39,7 @@ export class ListSource {
     this.context = context
     this.prefix = prefix
     this.rowOf = options.rowOf
-    this.known = new KnownRows(options)
+    this.known = new KnownRows({ ...options, hides: (id) => deviceLists.get(documents)?.hides(id) === true })
     this.own = new OwnRows({
       ...options,
       onChange: (id) => {

@@ -212,7 +212,7 @@ export class OrMap<
     return this[$.presences].has(key) && !this[$.isRest](key)
   }
 
-  /** Returns the keys in the same order on every replica: those of plain values by name, then the others by creation. */
+  /** Returns the keys in the same order everywhere: those of plain values by name, then the others by creation. */
   keys(): string[] {
     return this[$.presences].sorted(this.#keys())
   }

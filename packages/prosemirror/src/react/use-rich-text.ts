@@ -30,7 +30,7 @@ export interface UseRichTextOptions {
   readonly label?: string
   /** Prevents the user from editing. Remote changes still appear. */
   readonly readOnly?: boolean
-  /** What undo reverts: by default, only edits of this text. Pass `doc.undo` for all. Read when the editor is created. */
+  /** What undo reverts: by default only this text, or with `doc.undo` everything. Read when the editor is created. */
   readonly undo?: UndoSteps | undefined
 }
 

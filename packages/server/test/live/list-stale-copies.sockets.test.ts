@@ -76,3 +76,32 @@ test.each([
   await expect.poll(() => theirs.root.votes.value, OFTEN).toBe(6)
   await expect.poll(() => shown.items, OFTEN).toEqual([{ ...row, fields: { ...fields, name: `${theirs.root.name}` } }])
 })
+
+test('an offline list has a document that was saved without any list, until the server has omitted it', async () => {
+  const at = await startTeam()
+  const line = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => line.close())
+  const medium = memoryMedium()
+  const start = () => at.client('ben', { url: line.url, storage: memoryStore({ medium }) })
+  const first = start()
+  for (const id of ['board/1', 'board/2']) {
+    const doc = first.open(id, schema)
+    await doc.loaded
+    doc.change(({ status }) => status.set('open'))
+    await doc.saved()
+  }
+  await first.close()
+  const visit = async (isLive: boolean, ids: string[]): Promise<void> => {
+    if (isLive) line.restore()
+    else line.cut()
+    const client = start()
+    const list = collection(client, 'board/', { schema, fields: ['status'] }).find()
+    await expect.poll(() => [list.isLive, list.items.map(({ id }) => id)], OFTEN).toEqual([isLive, ids])
+    list.close()
+    await client.close()
+  }
+  await visit(false, ['board/1', 'board/2'])
+  await at.call('backend', 'DELETE', 'docs/board%2F1')
+  await visit(true, ['board/2'])
+  await visit(false, ['board/2'])
+})

@@ -56,7 +56,8 @@ test.each([
     const authors = [author(), author()] as const
     const counts = () => {
       validate(value())
-      const kindOf = ({ instancePath = '', message = '' }) => (instancePath + message).replaceAll(/(?<=\/|## |and )\d+/g, '*')
+      const kindOf = ({ instancePath = '', message = '' }) =>
+        (instancePath + message).replaceAll(/(?<=\/|## |and )\d+/g, '*')
       return Map.groupBy(validate.errors ?? [], kindOf)
     }
     for (let step = 0; step < 80; step += 1) {

@@ -62,7 +62,9 @@ export function writesOf(node: OrMap, key: string): readonly Write[] {
 /** Returns a literal with another prefix. */
 export function retagged(term: Term, tag: unknown): Term {
   const prefix = prefixOf(term)
-  return prefix !== undefined && typeof tag === 'string' && prefixOf(tag) === tag ? tag + term.slice(prefix.length) : term
+  return prefix !== undefined && typeof tag === 'string' && prefixOf(tag) === tag
+    ? tag + term.slice(prefix.length)
+    : term
 }
 
 const isPlain = ({ mode, term }: Written): boolean => !mode && !isList(term)
