@@ -49,16 +49,16 @@ test('reports a change that hides values, and migrates the documents', async () 
   const schema = (...args: string[]) => joinery(['schema', ...args, '--url', url, '--tenant', 'acme'])
   expect(await schema('push', moduleWith(SCHEMAS_OF_GUIDE))).toMatchObject({ code: 0, stderr: '' })
   await call(url, 'PUT', { value: { status: 'done' } })
-  const next = (migrations: string) => `
+  const next = (migrates: boolean) => `
     import { defineMigration, defineSchema, ewFlag, lww } from 'joinery'
     const [from, to] = [defineSchema({ status: lww<string>() }), defineSchema({ done: ewFlag() })]
-    const done = defineMigration({ name: 'done', from, to }, (root, old) => {
+    if (${migrates}) defineMigration({ name: 'done', from, to }, (root, old) => {
       if (old.status.value === 'done') root.done.enable()
     })
-    export const schemas = { 'issue/': { schema: to, migrations: [${migrations}] } }`
-  const hiding = await schema('push', moduleWith(next('')), '--dry-run')
-  expect(hiding).toMatchObject({ code: 1, stdout: expect.stringContaining('hides "status"') })
-  const migrating = moduleWith(next('done'))
+    export const schemas = { 'issue/': to }`
+  const hiding = await schema('push', moduleWith(next(false)), '--dry-run')
+  expect(hiding).toMatchObject({ code: 1, stdout: expect.stringContaining('would hide "status"') })
+  const migrating = moduleWith(next(true))
   expect((await schema('push', migrating)).stdout).toContain('missing from 1 of them')
   expect(await schema('migrate', migrating)).toMatchObject({ code: 0, stdout: 'Documents of "issue/" migrated: 1.\n' })
   expect((await call(url, 'GET')).value).toEqual({ done: true })
@@ -98,8 +98,8 @@ test('`migrate` ends with the cause at a server of an earlier release', async ()
   const module = moduleWith(`
     import { defineMigration, defineSchema } from 'joinery'
     const schema = defineSchema({})
-    const migrations = [defineMigration({ name: 'none', from: schema, to: schema }, () => {})]
-    export const schemas = { 'issue/': { schema, migrations } }`)
+    defineMigration({ name: 'none', from: schema, to: schema }, () => {})
+    export const schemas = { 'issue/': schema }`)
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const ended = await joinery(['schema', 'migrate', module, '--url', url, '--tenant', 'acme'])
   expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining('upgrade the server') })

@@ -36,7 +36,13 @@ export { replaceMember, withTextWriter } from './document/json/write.ts'
 export { latestMicrosOf } from './document/latest-time.ts'
 export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
 export { hasMigration, incarnationSuffix } from './document/migration-marks.ts'
-export { type MigrationFailure, type MigrationPlan, type MigrationRun, planOf } from './document/migration-plan.ts'
+export {
+  type MigrationFailure,
+  type MigrationPlan,
+  type MigrationRun,
+  planOf,
+  typesOfMigrations,
+} from './document/migration-plan.ts'
 export { containerSpec } from './document/registry.ts'
 export { deferRepairs, hasUnknownTypes, lateWritesIn, needsRepair, repair } from './document/repair.ts'
 export { reseederOf } from './document/reseeder.ts'
@@ -69,6 +75,7 @@ export { expire, isExpiry, nextExpiryMs, purgeLimits } from './format-2/expiry.t
 export { purgeAll } from './format-2/purge.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { fieldTypesOf } from './json-schema/field-types.ts'
+export { migratingOf, type NextMigration } from './json-schema/next-migration.ts'
 export { unrecorded } from './kernel/container.ts'
 export { KIND_BUNDLE } from './kernel/frame.ts'
 export { idRuns as idRunsOf } from './kernel/lists/id-runs.ts'

@@ -73,6 +73,6 @@ export function seedOf(schema: Schema, features: Features, version: 'first' | 'l
   })
 }
 
-export function migrationOf(schema: Schema) {
-  return core.defineMigration({ name: 'note', from: schema, to: schema }, (root) => root.migration.append(MIGRATED))
+export function addMigration(schema: Schema): void {
+  core.defineMigration({ name: 'note', from: schema, to: schema }, (root) => root.migration.append(MIGRATED))
 }

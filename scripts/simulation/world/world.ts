@@ -12,7 +12,7 @@ import { Device } from './device.ts'
 import { Operator } from './operator.ts'
 import { Page } from './page.ts'
 import { placesOf } from './page-places.ts'
-import { createSchema, DOCUMENT, migrationOf, type Root, seedOf } from './schema.ts'
+import { addMigration, createSchema, DOCUMENT, type Root, seedOf } from './schema.ts'
 import { Server } from './server.ts'
 import { Team } from './team.ts'
 
@@ -96,10 +96,8 @@ export class World {
     const { features, network, ledger } = this
     const schema = createSchema()
     const version = features.has('changedSeed') && device !== this.owner && device.name !== 'ben' ? 'later' : 'first'
-    const opening = {
-      ...(features.has('seed') && { seed: seedOf(schema, features, version) }),
-      ...(this.hasMigration && { migrations: [migrationOf(schema)] }),
-    }
+    if (this.hasMigration) addMigration(schema)
+    const opening = features.has('seed') ? { seed: seedOf(schema, features, version) } : {}
     return Page.open({ schema, device, sessionStorage, features, network, ledger, id: DOCUMENT, opening })
   }
 

@@ -16,7 +16,6 @@ export interface Handle<S extends FieldSpecs> {
   readonly doc: OpenDoc<S>
   readonly schema: Schema<S>
   readonly seed: Seed | undefined
-  readonly migrations: OpenOptions['migrations']
   readonly isClosed: boolean
   /** The error, if the document failed to load. */
   readonly error: unknown
@@ -39,8 +38,8 @@ export function handleOf<S extends FieldSpecs>(
   const open = handles.get(client) ?? new Map<string, unknown>()
   handles.set(client, open)
   const known = open.get(id) as Handle<S> | undefined
-  const { seed = known?.seed, migrations = known?.migrations } = options
-  if (known?.schema === schema && seed?.actor === known.seed?.actor && !migrations === !known.migrations) return known
+  const { seed = known?.seed } = options
+  if (known?.schema === schema && seed?.actor === known.seed?.actor) return known
   let doc: OpenDoc<S>
   try {
     doc = client.open(id, schema, options)
@@ -53,7 +52,7 @@ export function handleOf<S extends FieldSpecs>(
     }
     throw error
   }
-  const handle = newHandle(client, { doc, schema, seed, migrations }, () => {
+  const handle = newHandle(client, { doc, schema, seed }, () => {
     if (open.get(id) === handle) open.delete(id)
   })
   open.set(id, handle)
@@ -62,7 +61,7 @@ export function handleOf<S extends FieldSpecs>(
 
 function newHandle<S extends FieldSpecs>(
   client: Client,
-  opened: Pick<Handle<S>, 'doc' | 'schema' | 'seed' | 'migrations'>,
+  opened: Pick<Handle<S>, 'doc' | 'schema' | 'seed'>,
   onClose: () => void,
 ): Handle<S> {
   const { doc } = opened

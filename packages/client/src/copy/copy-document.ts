@@ -10,7 +10,7 @@ import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Document } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
-import type { OpenDoc, OpenOptions } from '../document/types.ts'
+import type { OpenDoc } from '../document/types.ts'
 import { putGrant } from '../sharing/grant-requests.ts'
 import { catchUp, storedFormOf } from '../up-to-date/up-to-date.ts'
 import { DocumentWatch } from '../up-to-date/watch.ts'
@@ -18,7 +18,7 @@ import { readFiles, referringTo, writeFiles } from './copy-files.ts'
 import { filesIn, mapFiles } from './file-references.ts'
 
 /** Options of `copyDocument`. */
-export interface CopyOptions extends Pick<OpenOptions, 'migrations'> {
+export interface CopyOptions {
   /** An owner of the copy, such as `user:ann`, beside the client's user. A client with an API key has no user. */
   readonly owner?: string
   /** Ends the call, which then rejects with the signal's reason. */
@@ -29,8 +29,8 @@ export interface CopyOptions extends Pick<OpenOptions, 'migrations'> {
  * Copies the current content and the files of an open document to an unused id, without history or roles. Resolves to
  * the open copy once the server has stored it. After a failure, the copy may exist without content.
  *
- * Rejects as `upToDate` does, with `CLIENT_ARGUMENT` if the id is in use, `migrations` are not those of the original or
- * only one of the two is encrypted, and with `CORE_LIMIT_EXCEEDED` if the content does not fit in one change.
+ * Rejects as `upToDate` does, with `CLIENT_ARGUMENT` if the id is in use or only one of the two is encrypted, and
+ * with `CORE_LIMIT_EXCEEDED` if the content does not fit in one change.
  */
 export function copyDocument<S extends FieldSpecs>(
   client: Client,
@@ -56,8 +56,7 @@ export async function copyAs<S extends FieldSpecs>(
   if (partsOf(client).context !== source.context) refuse('CLIENT_ARGUMENT', 'the original belongs to another client')
   if (partsOf(client).documents.isOpen(id)) refuseId(id)
   const { schema, type, types } = source.options
-  const { migrations } = options
-  const copy = client.open(id, schema, { type, ...(types && { types }), ...(migrations && { migrations }) })
+  const copy = client.open(id, schema, { type, ...(types && { types }) })
   try {
     await fill(client, source, partsOfDocument(copy), options)
     return copy as unknown as OpenDoc<S>
@@ -71,10 +70,6 @@ export async function copyAs<S extends FieldSpecs>(
 
 async function fill(client: Client, source: Document, target: Document, options: CopyPlan): Promise<void> {
   const { signal } = options
-  // Otherwise the migrations would later run on content that they have already converted.
-  if (target.options.incarnationSuffix !== source.options.incarnationSuffix) {
-    refuse('CLIENT_ARGUMENT', 'pass the `migrations` with which the original was opened')
-  }
   await Promise.all([catchUp(source, signal), catchUp(target, signal)])
   if (source.replica.doc.version().size === 0) refuse('CLIENT_ARGUMENT', `"${source.id}" does not exist`)
   if (source.status.needsMigration) refuse('CLIENT_NOT_READY', `"${source.id}" has not been migrated yet`)

@@ -1,5 +1,5 @@
 /** A client's documents, one handle per id. */
-import type { FieldSpecs, Migration, Schema, Seed, TypeTable } from '@joinery/core'
+import type { FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { builtIn } from '../common/features.ts'
 import { Listeners } from '../common/listeners.ts'
@@ -19,8 +19,8 @@ export interface DocumentsHooks extends HandleHooks {
    * accessed until the result has resolved.
    */
   beforeUse?(id: string): Promise<void> | void
-  /** Checks migrations, and returns the options that they require of a new replica. */
-  migrating?(migrations: readonly Migration[], schema: Schema): Migrating
+  /** Returns the options that a schema's migrations require of a new replica. */
+  migrating?(schema: Schema): Migrating | undefined
 }
 
 interface Migrating {
@@ -71,10 +71,10 @@ export class Documents {
 
   /** Throws `CLIENT_ARGUMENT` if the document is already open with another schema or seed. */
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
-    const { seed, migrations } = options
+    const { seed } = options
     const after = this.#acquire(id)
     if (seed && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed has a different schema')
-    const migrating = migrations && builtIn(this.#options.features, 'migrating')(migrations, schema as Schema)
+    const migrating = builtIn(this.#options.features, 'migrating')(schema as Schema)
     const { type = 'doc', types = migrating?.types } = options
     const opened =
       this.#documents.get(id) ?? this.#begin({ ...migrating, id, schema: schema as Schema, type, types, seed, after })
@@ -85,7 +85,7 @@ export class Documents {
     // Show a late seed in a microtask: the caller may be rendering while other components show the document.
     if (seed && !opened.seed) void Promise.resolve().then(() => document.replicas.showSeed(seed))
     opened.seed ??= seed
-    for (const part of document.parts) part.open?.(options)
+    for (const part of document.parts) part.open?.()
     opened.count += 1
     return document.facade as unknown as OpenDoc<S>
   }

@@ -5,7 +5,7 @@ import type { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { ReplicaOptions } from './context.ts'
 import type { DocPresence } from './presence-types.ts'
-import type { DocUndo, EditOptions, OpenOptions } from './types.ts'
+import type { DocUndo, EditOptions } from './types.ts'
 
 type Events = ReplicaOptions<FieldSpecs>
 
@@ -16,7 +16,7 @@ export interface HandlePart extends Partial<Pick<Events, 'onPeers' | 'onEvent'>>
   select?(what: Path | ((root: RootFields<FieldSpecs>) => unknown), listener: (value: unknown) => void): () => void
   history?(query: HistoryQuery): Promise<HistoryPage>
   /** Called for each `client.open`. */
-  open?(options: OpenOptions): void
+  open?(): void
   /** Called once a replica has loaded. `ready` waits for the result. */
   load?(): Promise<void>
   /** Wraps the making of a change. */

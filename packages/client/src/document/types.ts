@@ -1,17 +1,6 @@
 /** The public types of documents, which are stored and edited locally and synchronized with the server. */
 
-import type {
-  FieldSpecs,
-  Fields,
-  JsonOf,
-  JsonValue,
-  Migration,
-  Path,
-  RootFields,
-  Schema,
-  Seed,
-  TypeTable,
-} from '@joinery/core'
+import type { FieldSpecs, Fields, JsonOf, JsonValue, Path, RootFields, Schema, Seed, TypeTable } from '@joinery/core'
 import type { KnownField } from '@joinery/core/internal'
 import type { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
@@ -33,12 +22,6 @@ export interface OpenOptions {
    * the first edit, and is not duplicated if several devices start from the same seed.
    */
   readonly seed?: Seed
-  /**
-   * Migrations that convert an old document to the schema, oldest first (see `defineMigration` in `@joinery/core`).
-   * Each runs once per document, when a user with write access opens it online. Until then, new fields are empty.
-   * Documents created by this client skip all of them.
-   */
-  readonly migrations?: readonly Migration[]
 }
 
 /** The state of a document's subscription to the server. */
@@ -61,7 +44,7 @@ export interface DocStatus {
    * first opened offline. Do not present the document as empty in that case. Valid once the document is ready.
    */
   readonly known?: boolean
-  /** True while the document still needs one of its `migrations`. Absent if it was opened without any. */
+  /** True while the document still needs one of its schema's migrations. Absent if there are none. */
   readonly needsMigration?: boolean
   /**
    * The number of local changes not yet stored on the server, for display to users. Consecutive edits to the same text

@@ -90,7 +90,7 @@ export interface ListOptions<S extends FieldSpecs, K extends string> {
   readonly keep?: boolean
 }
 
-/** `type`, `types`, `seed` and `migrations` apply whenever the collection opens a document, including for `keep`. */
+/** `type`, `types` and `seed` apply whenever the collection opens a document, including for `keep`. */
 export interface CollectionOptions<S extends FieldSpecs, K extends ListField<S>> extends OpenOptions {
   /** The schema of the documents. */
   readonly schema: Schema<S>

@@ -40,7 +40,6 @@ export function collection<S extends FieldSpecs, K extends ListField<S>>(
         prefix,
         fields: shown,
         open,
-        migrations: defaults.migrations,
       })
       const kept = keep ? new KeptDocuments(open) : undefined
       const query = { fields: shown, ...asked } as ListQuery
@@ -69,7 +68,6 @@ export function collection<S extends FieldSpecs, K extends ListField<S>>(
 
 interface SourceOptions extends Pick<ListSourceOptions, 'prefix' | 'fields'> {
   readonly open: (id: string) => Pick<OpenDoc, 'close'>
-  readonly migrations: OpenOptions['migrations']
 }
 
 interface Known {
@@ -83,7 +81,7 @@ const sources = new WeakMap<Client, Map<string, Known>>()
 function sourceFor<S extends FieldSpecs>(
   client: Client,
   schema: Schema<S>,
-  { prefix, fields, open, migrations = [] }: SourceOptions,
+  { prefix, fields, open }: SourceOptions,
 ): ListSource {
   const all = sources.get(client) ?? new Map<string, Known>()
   const key = JSON.stringify([prefix, fields])
@@ -91,6 +89,7 @@ function sourceFor<S extends FieldSpecs>(
   if (known?.schema === schema) return known.source
   const { context, documents } = partsOf(client)
   const outbox = outboxOf(partsOf(client))
+  const { migrations = [] } = schema
   const rowOf = rowReader(fields, migrations.length > 0 ? schema.fields : {})
   const source = new ListSource({
     context,

@@ -1,5 +1,5 @@
 /** Migrates the documents of a prefix without waiting for anybody to open them. */
-import type { FieldSpecs, Migration, Schema } from '@joinery/core'
+import type { FieldSpecs, Schema } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { Client } from '../client/types.ts'
 import type { OpenOptions } from '../document/types.ts'
@@ -17,15 +17,15 @@ const PAGE = 1_000
 const AT_ONCE = 8
 
 /**
- * Applies the migrations to every document of a prefix that the user may read and that lacks the last of them. Waits
- * for a connection, and can be repeated. Throws `CLIENT_ARGUMENT` or `CLIENT_CLOSED`.
+ * Applies a schema's migrations to every document of a prefix that the user may read and that lacks the last of them.
+ * Waits for a connection, and can be repeated. Throws `CLIENT_ARGUMENT` or `CLIENT_CLOSED`.
  */
 export async function migrateDocuments<S extends FieldSpecs>(
   client: Client,
   prefix: string,
-  { schema, ...options }: OpenOptions & { readonly schema: Schema<S>; readonly migrations: readonly Migration[] },
+  { schema, ...options }: OpenOptions & { readonly schema: Schema<S> },
 ): Promise<MigrationProgress> {
-  const { name: migration } = options.migrations.at(-1) ?? refuse('CLIENT_ARGUMENT', '`migrations` is empty')
+  const { name: migration } = schema.migrations?.at(-1) ?? refuse('CLIENT_ARGUMENT', 'the schema has no migration')
   const failed = new Map<string, string>()
   let migrated = 0
   const migrate = async (id: string): Promise<void> => {

@@ -1,8 +1,8 @@
 /** The migrations of an open document. The code that runs them comes with `defineMigration`. */
 
-import type { Migration, TypeTable } from '@joinery/core'
-import { type MigrationFailure, type MigrationPlan, type MigrationRun, planOf } from '@joinery/core/internal'
-import { ClientError, refuse } from '@joinery/http-client/common'
+import type { Schema, TypeTable } from '@joinery/core'
+import { type MigrationFailure, type MigrationRun, planOf, typesOfMigrations } from '@joinery/core/internal'
+import { ClientError } from '@joinery/http-client/common'
 import { migrateDocument } from '@joinery/http-client/document-requests'
 import type { ClientFeature } from '../client/parts.ts'
 import { contentCipherOf } from '../document/context.ts'
@@ -25,23 +25,20 @@ const FAILURES: Readonly<Record<string, MigrationFailure>> = {
 }
 
 export const migrations: ClientFeature = {
-  migrating(migrations, schema) {
-    if ((migrations.at(-1)?.to ?? schema) !== schema) refuse('CLIENT_ARGUMENT', 'the last migration has another schema')
-    return { types: typesOfMigrations(migrations), incarnationSuffix: incarnationSuffixOf(migrations) }
-  },
+  migrating: migratingOptions,
   handle(document) {
     const { id, context } = document
-    let migrations: readonly Migration[] | undefined
     let state: MigrationRun<ClientError> | undefined
     const submit = async (change: Uint8Array): Promise<void> => {
       const stored = (await contentCipherOf(context, id)?.migration(change)) ?? change
       await withCredentials(context, (options) => migrateDocument(id, stored, options))
     }
     const start = (): void => {
+      const { migrations } = document.options.schema
       if (!migrations) return
       state?.close()
       const { replica } = document
-      const plans = plansOf(migrations)
+      const plans = migrations.map(planOf)
       const onStatus = (): void => document.touch()
       state = plans[0]?.start(plans, {
         replica,
@@ -62,8 +59,7 @@ export const migrations: ClientFeature = {
       get migration() {
         return state
       },
-      open(options) {
-        migrations ??= options.migrations
+      open() {
         if (!state) start()
       },
       onSwitch: start,
@@ -78,22 +74,9 @@ function failureOf(error: unknown): MigrationFailure | undefined {
   return FAILURES[error.problem?.code ?? ''] ?? FAILURES[error.code] ?? 'refused'
 }
 
-function plansOf(migrations: readonly Migration[]): MigrationPlan[] {
-  return migrations.map(
-    (each) => planOf(each) ?? refuse('CLIENT_ARGUMENT', 'expected a migration from defineMigration()'),
-  )
-}
-
-/** Returns the incarnation suffix that marks a new document as not needing these migrations. */
-export function incarnationSuffixOf(migrations: readonly Migration[] = []): string {
-  return plansOf(migrations)
-    .slice(-SUFFIXES_MAX)
-    .map(({ suffix }) => suffix)
-    .join('')
-}
-
-/** Returns a type table for all types used before, between and after the migrations. */
-export function typesOfMigrations(migrations: readonly Migration[]): TypeTable {
-  return (tag, place) =>
-    migrations.reduce<ReturnType<TypeTable>>((made, { types }) => made ?? types(tag, place), undefined)
+/** Returns what a schema's migrations require of a replica: their types, and the mark of a document that needs none. */
+export function migratingOptions({ migrations }: Schema): { types: TypeTable; incarnationSuffix: string } | undefined {
+  if (!migrations) return undefined
+  const suffixes = migrations.slice(-SUFFIXES_MAX).map((each) => planOf(each).suffix)
+  return { types: typesOfMigrations(migrations), incarnationSuffix: suffixes.join('') }
 }

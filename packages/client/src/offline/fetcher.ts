@@ -6,7 +6,7 @@ import type { ClientContext } from '../document/context.ts'
 import type { Document } from '../document/documents.ts'
 import type { EncryptedReplica } from '../encrypted/document/replica.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
-import { incarnationSuffixOf, typesOfMigrations } from '../migrations/migrations.ts'
+import { migratingOptions } from '../migrations/migrations.ts'
 import { outboxOf } from '../outbox/outbox.ts'
 import { storedEntry } from '../outbox/stored-entry.ts'
 import type { OfflineLimits } from './limits.ts'
@@ -57,9 +57,9 @@ export class Fetcher {
   async fetch({ id, context, collection, isPinned }: FetchRequest, signal: AbortSignal): Promise<Fetched | undefined> {
     const pauseMs = Math.min(this.#limits.pauseMs, this.#pausedUntilMs - context.host.nowMs())
     if (pauseMs > 0) await new Promise<void>((resolve) => context.host.setTimer(pauseMs, resolve))
-    const { schema, type = 'doc', migrations, types = migrations && typesOfMigrations(migrations) } = collection
-    const incarnationSuffix = incarnationSuffixOf(migrations)
-    const options = { id, context, schema, type, types, incarnationSuffix, seed: undefined, isPinned }
+    const migrating = migratingOptions(collection.schema)
+    const { schema, type = 'doc', types = migrating?.types } = collection
+    const options = { ...migrating, id, context, schema, type, types, seed: undefined, isPinned }
     const { background } = outboxOf(this.#parts)
     return this.#watched(signal, async (watchdog) => {
       for (let other = background.ending(id); other; other = background.ending(id))

@@ -4,8 +4,8 @@ import type { OpenOptions } from '../document/types.ts'
 import type { Files } from '../files/types.ts'
 import type { OfflineLimits } from './limits.ts'
 
-/** Documents of one kind. `migrations` only supplies the field types of earlier schemas: a fetch never migrates. */
-export interface OfflineCollection extends Pick<OpenOptions, 'type' | 'types' | 'migrations'> {
+/** Documents of one kind. A fetch never migrates them. */
+export interface OfflineCollection extends Pick<OpenOptions, 'type' | 'types'> {
   /** The prefix of the document ids. If several collections match, the longest prefix applies. */
   readonly prefix: string
   /** The schema with which the application opens these documents. */

@@ -4,7 +4,7 @@ import { browserStorage, deviceId } from '../../src/browser.ts'
 import { partsOfDocument } from '../../src/document/parts.ts'
 import { type Client, type ClientError, createClient, type OpenDoc } from '../../src/index.ts'
 import { collection } from '../../src/lists/collection.ts'
-import { addTitle, nextSchema, schema } from './write-ahead-schema.ts'
+import { nextSchema, schema } from './write-ahead-schema.ts'
 
 export interface AppOptions {
   readonly url: string
@@ -41,7 +41,7 @@ export class App {
   open(): App['doc'] {
     const { client } = this
     this.doc = this.#options.migrates
-      ? (client.open('notes/1', nextSchema, { migrations: [addTitle] }) as unknown as App['doc'])
+      ? (client.open('notes/1', nextSchema) as unknown as App['doc'])
       : client.open('notes/1', schema)
     return this.doc
   }

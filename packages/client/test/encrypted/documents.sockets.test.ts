@@ -58,18 +58,16 @@ it('migrates an old document once, and a new one never', async () => {
   const { ann, ben, anns, bens } = await startShared()
   await Promise.all([anns.close(), bens.close()])
   const to = defineSchema({ lines: list<string>() })
-  const migrations = [
-    defineMigration({ name: 'lines', from: schema, to }, (root, old) => root.lines.push(`${old.body}`)),
-  ]
-  for (const doc of [ann, ben].map(({ client }) => client.open(ID, to, { migrations }))) {
+  defineMigration({ name: 'lines', from: schema, to }, (root, old) => root.lines.push(`${old.body}`))
+  for (const doc of [ann, ben].map(({ client }) => client.open(ID, to))) {
     await doc.loaded
     expect(doc.toJSON().lines).toEqual(['one'])
   }
-  const created = ann.client.open('private/new', to, { migrations })
+  const created = ann.client.open('private/new', to)
   await created.ready
   created.change(({ lines }) => lines.push('new'))
   await ann.restart()
-  const reopened = ann.client.open('private/new', to, { migrations })
+  const reopened = ann.client.open('private/new', to)
   await reopened.loaded
   expect([reopened.toJSON(), reopened.status.needsMigration]).toEqual([{ lines: ['new'] }, false])
 })

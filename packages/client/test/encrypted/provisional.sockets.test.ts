@@ -11,7 +11,7 @@ import {
   readChangeRecord,
   struct,
 } from '@joinery/core'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { carrierSchema, ENVELOPES, FILES, KEYS, piecesOf, SALTS } from '../../src/encrypted/content/carrier.ts'
 import { sealPart } from '../../src/encrypted/document/outbox.ts'
@@ -226,10 +226,9 @@ describe.each(['first', 'second'])('provisional content in a %s tab', (role) => 
 
   it.each(['lost', 'stored'])('is migrated only once it is known to be %s', async (fate) => {
     const { ann, ben, witness } = await start()
-    const copy = defineMigration({ name: 'copy', from: schema, to: schema }, (root, old) =>
-      root.title.set(`${old.body}`),
-    )
-    ben.browser.tab.client.open(ID, schema, { migrations: [copy] })
+    onTestFinished(() => void Reflect.deleteProperty(schema, 'migrations'))
+    defineMigration({ name: 'copy', from: schema, to: schema }, (root, old) => root.title.set(`${old.body}`))
+    ben.browser.tab.client.open(ID, schema)
     await until(() => bridgeOf(ben.doc).carrier.pending > 0)
     if (fate === 'lost') ben.giveUp()
     else await ann.browser.setOnline(true)

@@ -103,17 +103,16 @@ test('a missing file is awaited until the signal is aborted, and nothing is crea
 test('a migration does not run again in the copy', async () => {
   const at = await startPeople()
   const [from, to] = [defineSchema({ title: text() }), defineSchema({ title: text(), log: list<string>() })]
-  const migrations = [defineMigration({ name: 'log', from, to }, (root) => void root.log.push('migrated'))]
+  defineMigration({ name: 'log', from, to }, (root) => void root.log.push('migrated'))
   const old = at.client('ann').open('plan', from)
   await old.loaded
   old.change((root) => root.title.insert(0, 'Plan'))
   await old.saved()
   await at.call('ann', 'PUT', 'docs/plan/access/user:ben', { role: 'writer' })
   const ben = at.client('ben')
-  const doc = ben.open('plan', to, { migrations })
-  await expect(copyDocument(ben, doc, 'mine')).rejects.toMatchObject({ code: 'CLIENT_ARGUMENT' })
-  await copyDocument(ben, doc, 'mine', { migrations })
-  const again = at.client('ben', { nodeId: 'laptop' }).open('mine', to, { migrations })
+  const doc = ben.open('plan', to)
+  await copyDocument(ben, doc, 'mine')
+  const again = at.client('ben', { nodeId: 'laptop' }).open('mine', to)
   await again.loaded
   expect(again.toJSON()).toEqual({ title: 'Plan', log: ['migrated'] })
 })

@@ -4,7 +4,7 @@ import { testActor } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import type { PeopleServer } from '../../../server/test/live/people.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
-import { type Client, collection, type OpenOptions, readVersion } from '../../src/index.ts'
+import { type Client, collection, readVersion } from '../../src/index.ts'
 import { ID, startDevice, startPeople, until } from '../encrypted/support.ts'
 import { extend, fill, point, type Root, rename, schema } from './fixture.ts'
 
@@ -17,8 +17,8 @@ function after(...edits: Edit[]) {
   return doc.toJSON()
 }
 
-async function open(client: Client, edits: Edit[] = [], id = 'site', options: OpenOptions = {}) {
-  const doc = client.open(id, schema, options)
+async function open(client: Client, edits: Edit[] = [], id = 'site') {
+  const doc = client.open(id, schema)
   await doc.loaded
   for (const edit of edits) doc.undo.group(() => doc.change(edit))
   await doc.saved()
@@ -96,7 +96,7 @@ test('two devices that seed a document have its content once', async () => {
 
 test('migrations convert plain fields, and edit existing ones', async () => {
   const at = await startPeople()
-  const from = defineSchema({ map: json(), data: lww<string>() })
+  const [from, to] = [defineSchema({ map: json(), data: lww<string>() }), defineSchema(schema.fields)]
   const old = at.client('ann').open('site', from)
   await old.loaded
   old.change(({ map, data }) => {
@@ -104,14 +104,12 @@ test('migrations convert plain fields, and edit existing ones', async () => {
     data.set('drain')
   })
   await old.saved()
-  const migrations = [
-    defineMigration({ name: 'convert', from, to: schema }, (root, before) => {
-      root.map.set(Object.values(before.map.toJSON()))
-      for (const edit of [fill, rename(before.data.value ?? '')]) edit(root)
-    }),
-    defineMigration({ name: 'extend', from: schema, to: schema }, extend(7)),
-  ]
-  await Promise.all(['a', 'b'].map((nodeId) => open(at.client('ann', { nodeId }), [], 'site', { migrations })))
+  defineMigration({ name: 'convert', from, to }, (root, before) => {
+    root.map.set(Object.values(before.map.toJSON()))
+    for (const edit of [fill, rename(before.data.value ?? '')]) edit(root)
+  })
+  defineMigration({ name: 'extend', from: to, to }, extend(7))
+  await Promise.all(['a', 'b'].map((nodeId) => at.client('ann', { nodeId }).open('site', to).loaded))
   const wanted = after(({ map }) => map.set(point('oak')), fill, rename('drain'), extend(7))
   await expect.poll(() => onServer(at)).toEqual(wanted)
   expect((await at.call('ann', 'GET', 'docs/site/geojson')).json).toEqual(wanted.map)

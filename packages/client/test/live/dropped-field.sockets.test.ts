@@ -48,8 +48,9 @@ it('opens and edits the document, and keeps the field on the device', async () =
 
 it('migrates the document', async () => {
   const { old, url } = await serveSnapshot()
-  const migrations = [defineMigration({ name: 'shout', from: schema, to: schema }, ({ notes }) => notes.append('!'))]
-  await client(url, 'ben').open('doc', schema, { migrations }).loaded
+  const to = defineSchema(schema.fields)
+  defineMigration({ name: 'shout', from: schema, to }, ({ notes }) => notes.append('!'))
+  await client(url, 'ben').open('doc', to).loaded
   await expect.poll(() => old.toJSON()).toEqual({ notes: 'a!', votes: 3 })
 })
 

@@ -1,5 +1,5 @@
 /** Documents of an earlier release, opened by devices with a new schema. */
-import { defineMigration, defineSchema, list, lww, type Migration, pnCounter, struct, text, tree } from '@joinery/core'
+import { defineMigration, defineSchema, list, lww, pnCounter, struct, text, tree } from '@joinery/core'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
@@ -15,7 +15,7 @@ const second = defineSchema({ notes: text(), cards: list(struct({ title: text(),
 type Old = OpenDoc<typeof first.fields>
 type New = OpenDoc<typeof second.fields>
 
-const toTexts = defineMigration({ name: 'texts', from: first, to: second }, ({ notes, cards }, before) => {
+defineMigration({ name: 'texts', from: first, to: second }, ({ notes, cards }, before) => {
   notes.insert(0, before.notes.value ?? '')
   for (const { id, title, votes } of before.cards) {
     const card = cards.byId(id)
@@ -47,9 +47,9 @@ async function begin(): Promise<Old> {
   return old
 }
 
-function open(node: string, medium?: MemoryMedium, migrations: readonly Migration[] = [toTexts]): New {
+function open(node: string, medium?: MemoryMedium, schema = second): New {
   const storage = medium && { storage: memoryStore({ medium }) }
-  return client(line.url, node, storage).open('board', second, { migrations })
+  return client(line.url, node, storage).open('board', schema)
 }
 
 const migrated = { notes: 'Ours', cards: [{ title: 'Soup', votes: 2 }] }
@@ -92,10 +92,10 @@ it('a new document begins in the new form', async () => {
 
 it('a step that throws is reported, and the document can be used', async () => {
   await begin()
-  const broken = defineMigration({ name: 'broken', from: first, to: second }, () => {
+  const broken = defineMigration({ name: 'broken', from: first, to: defineSchema(second.fields) }, () => {
     throw new TypeError('no title')
   })
-  const doc = open('a', undefined, [broken])
+  const doc = open('a', undefined, broken.to)
   await expect(doc.loaded).rejects.toThrow('the migration "broken" failed: TypeError: no title')
   expect(doc.status.lastError?.code).toBe('CLIENT_ARGUMENT')
   doc.change(({ notes }) => notes.insert(0, 'Still here'))
@@ -117,32 +117,25 @@ it('a step that throws for deleted nodes is reported, and the document is migrat
   old.change(({ pages }) => pages.create({ title: 'Soup' }, { id: 'soup' }))
   old.change(({ pages }) => pages.delete(pages.create().id))
   await old.saved()
-  const strict = defineMigration({ name: 'strict', from, to }, ({ pages }, before) => {
+  defineMigration({ name: 'strict', from, to }, ({ pages }, before) => {
     for (const { id, title } of before.pages) pages.byId(id)?.title.insert(0, (title.value as string).toUpperCase())
   })
-  const doc = client(line.url, 'new').open('pages', to, { migrations: [strict] })
+  const doc = client(line.url, 'new').open('pages', to)
   await doc.loaded
   expect(doc.root.pages.byId('soup')?.title.toString()).toBe('SOUP')
   expect(doc.status.lastError?.message).toContain('the migration "strict" failed for deleted nodes: TypeError')
   expect(warned).toHaveLength(1)
 })
 
-it('migrations to another schema are refused', () => {
-  const other = defineSchema({ notes: text() })
-  expect(() =>
-    client(`http://127.0.0.1:${at.server.port}`, 'a').open('board', other, { migrations: [toTexts] }),
-  ).toThrow('has another schema')
-})
-
 const third = defineSchema({ summary: lww<string>() })
-const toSummary = defineMigration({ name: 'summary', from: second, to: third }, ({ summary }, before) =>
+defineMigration({ name: 'summary', from: second, to: third }, ({ summary }, before) =>
   summary.set(before.notes.toString()),
 )
 
 /** Opens the board with two migrations to take. `answer` stands between the client and the route of migrations. */
 function openThird(answer: (ask: () => Promise<Response>) => Promise<Response> = (ask) => ask()) {
   const through: Fetch = (url, init) => answer(() => fetch(url, init as RequestInit))
-  return client(line.url, 'laptop', { fetch: through }).open('board', third, { migrations: [toTexts, toSummary] })
+  return client(line.url, 'laptop', { fetch: through }).open('board', third)
 }
 
 it('a document has taken two migrations in a row when it is loaded', async () => {

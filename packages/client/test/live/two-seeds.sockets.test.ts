@@ -23,8 +23,8 @@ import { client } from './support.ts'
 const shape = struct({ x: lww<number>(), y: lww<number>(), likes: pnCounter(), label: text(), props: json() })
 const schema = defineSchema({ map: orMap(shape), list: list(shape), tree: tree(shape), page: json() })
 
-const seedOf = (x: number): Seed<typeof schema.fields> =>
-  defineSeed(schema, (root) => {
+const seedOf = (x: number, of = schema): Seed<typeof schema.fields> =>
+  defineSeed(of, (root) => {
     const values = { x, likes: 3, label: 'Hello', props: { pos: [10, 20] } }
     root.list.create(values)
     for (const id of ['title', 'hint']) {
@@ -34,7 +34,8 @@ const seedOf = (x: number): Seed<typeof schema.fields> =>
     root.page.set(['zoom'], x)
   })
 
-const tenfold = defineMigration({ name: 'px', from: schema, to: schema }, (root, old) => {
+const tenfold = defineSchema(schema.fields)
+defineMigration({ name: 'px', from: schema, to: tenfold }, (root, old) => {
   for (const [key, { x }] of old.map) root.map.get(key)?.x.set((x.value ?? 0) * 10)
   for (const { id, x } of old.list) root.list.byId(id)?.x.set((x.value ?? 0) * 10)
   for (const { id, x } of old.tree) root.tree.byId(id)?.x.set((x.value ?? 0) * 10)
@@ -92,7 +93,7 @@ describe('edits that were made on another seed', () => {
 
   it.each([1, 2, 3, 4])('a converted seed is not migrated again (%d)', async (x) => {
     await begin(x)
-    const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(x * 10), migrations: [tenfold] })
+    const ann = client(line.url, 'ann').open('canvas', tenfold, { seed: seedOf(x * 10, tenfold) })
     await ann.ready
     ann.change((root) => root.map.get('title')?.y.set(2))
     line.restore()

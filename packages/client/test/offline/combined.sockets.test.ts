@@ -108,10 +108,10 @@ test('a fetch neither migrates nor creates, and keeps fields that its schema lac
   const world = await startWorld()
   await world.share('n1')
   const to = defineSchema({ title: lww<string>() })
-  const migrations = [defineMigration({ name: 'title', from: schema, to }, ({ title }) => title.set('new'))]
+  defineMigration({ name: 'title', from: schema, to }, ({ title }) => title.set('new'))
   const before = (await world.call('GET', 'n1')).json
   const ann = world.start()
-  const offline = keep(ann, { collections: [{ prefix: 'n', schema: to, migrations }], pinned: ['n2'] })
+  const offline = keep(ann, { collections: [{ prefix: 'n', schema: to }], pinned: ['n2'] })
   await offline.refresh()
   await world.disconnect(ann)
   expect([(await world.call('GET', 'n1')).json, (await world.call('GET', 'n2')).status]).toEqual([before, 404])

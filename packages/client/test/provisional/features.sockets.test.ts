@@ -27,10 +27,10 @@ it.each(['returns', 'has left'])('a migration waits for a change whose author %s
   await anna.showTo(ben)
   await ben.doc.close()
   const next = defineSchema({ ...schema.fields, summary: lww<string>() })
-  const migration = defineMigration({ name: 'summary', from: schema, to: next }, ({ summary }, { body }) => {
+  defineMigration({ name: 'summary', from: schema, to: next }, ({ summary }, { body }) => {
     summary.set(body.toString())
   })
-  const doc = ben.client.open('notes', next, { migrations: [migration] })
+  const doc = ben.client.open('notes', next)
   ben.line.restore()
   await until(() => doc.status.connection === 'live')
   if (author === 'returns') anna.line.restore()

@@ -1,5 +1,5 @@
 /** Handles of components, without the components: when they close. */
-import { defineMigration, defineSchema, defineSeed, lww } from '@joinery/core'
+import { defineSchema, defineSeed, lww } from '@joinery/core'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startServer } from '../../../server/test/live/harness.ts'
@@ -62,19 +62,6 @@ it('a component that brings the seed shows it in all others', async () => {
   for (const each of leave) each()
   await until(() => header.isClosed && page.isClosed, 'both closed')
   await client.close()
-})
-
-it('a component that brings the migrations has them taken', async () => {
-  const { server } = await startServer()
-  const client = connect(`http://127.0.0.1:${server.port}`, 'anna')
-  const header = handleOf(client, 'plan', schema, {})
-  await header.doc.loaded
-  header.doc.change(({ title }) => title.set('plan'))
-  const migrations = [defineMigration({ name: 'capitals', from: schema, to: schema }, ({ title }) => title.set('PLAN'))]
-  const page = handleOf(client, 'plan', schema, { migrations })
-  await page.doc.loaded
-  expect(header.doc.root.title.value).toBe('PLAN')
-  expect(handleOf(client, 'plan', schema, { migrations: [...migrations] })).toBe(page)
 })
 
 const editedSchema = () => defineSchema({ title: lww<string>(), room: lww<string>() })

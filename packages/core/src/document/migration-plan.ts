@@ -81,7 +81,10 @@ export interface MigrationPlan {
 
 export const PLAN: unique symbol = Symbol.for('joinery.plan')
 
-/** Returns a migration's plan, or undefined if the migration was not created by `defineMigration`. */
-export function planOf(migration: object): MigrationPlan | undefined {
-  return (migration as { readonly [PLAN]?: MigrationPlan })[PLAN]
+export const planOf = (migration: object): MigrationPlan => (migration as { readonly [PLAN]: MigrationPlan })[PLAN]
+
+/** Returns a type table for all types used before, between and after some migrations. */
+export function typesOfMigrations(migrations: readonly { readonly types: TypeTable }[]): TypeTable {
+  return (tag, place) =>
+    migrations.reduce<ReturnType<TypeTable>>((made, { types }) => made ?? types(tag, place), undefined)
 }

@@ -23,23 +23,12 @@ import { Migrator } from './migrator.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
 import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } from './schema.ts'
+import type { SchemaMigration } from './schema-migration.ts'
 
 /** A conversion of documents from one schema to the next. Create one with `defineMigration`. */
-export interface Migration<S extends FieldSpecs = FieldSpecs> {
-  /** Identifies the migration. Do not change it once documents have been migrated. */
-  readonly name: string
+export interface Migration<S extends FieldSpecs = FieldSpecs> extends SchemaMigration {
   /** The schema after the migration. */
   readonly to: Schema<S>
-  /** The container types of both the old and the new schema. */
-  readonly types: TypeTable
-  /** Whether a document has been migrated, or was created by a client that had this migration. */
-  isDone(doc: Versioned): boolean
-  /**
-   * Computes the migration change deterministically from a snapshot. Rethrows errors from the step.
-   * @param types needed if the document contains types that are in neither schema.
-   * @param onUnconverted receives errors that the step throws for deleted tree nodes, which then stay unmigrated.
-   */
-  change(snapshot: Uint8Array, types?: TypeTable, onUnconverted?: (error: unknown) => void): Uint8Array
 }
 
 /** The name of a migration and the schemas that it converts between. */
@@ -63,9 +52,10 @@ export type MigrationStep<From extends FieldSpecs, To extends FieldSpecs, R = vo
 ) => R & NoPromise<R>
 
 /**
- * Defines a step that runs once on every old document. It must be deterministic: no random ids, no clock. Concurrent
- * writes win over its writes, and concurrently deleted records stay deleted. If a tree has deleted nodes, the step is
- * called a second time to convert them. Throws `CORE_ID_INVALID` if the name is too long.
+ * Adds a step to the schema `to`, after the migrations of `from`. It runs once on every old document, and must be
+ * deterministic: no random ids, no clock. Concurrent writes win over its writes, and concurrently deleted records stay
+ * deleted. If a tree has deleted nodes, the step is called a second time to convert them. Throws `CORE_ID_INVALID` if
+ * the name is too long.
  */
 export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, R>(
   { name, from, to }: MigrationSchemas<From, To>,
@@ -112,7 +102,10 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
         change: ({ incarnation }) => emptyMigration(author, incarnation),
       })),
   }
-  return { name, to, types, isDone, change, [PLAN]: plan } as Migration<To>
+  const migration = { name, to, types, isDone, change, [PLAN]: plan } as Migration<To>
+  const all = [...(from.migrations ?? []), ...(to.migrations ?? []), migration]
+  Object.assign(to, { migrations: [...new Map(all.map((each) => [each.name, each])).values()] })
+  return migration
 }
 
 /**

@@ -15,7 +15,7 @@ export class Migrator<E> implements MigrationRun<E> {
   readonly #host: MigrationHost<E>
   /** The document's incarnation id, if the document was empty at the last check. */
   #blank: string | undefined
-  /** The incarnation created on this device. Has no suffix if the document was first opened without migrations. */
+  /** The incarnation created on this device. Has no suffix if an earlier release has left it empty. */
   #created: string | undefined
   /** The incarnation known to be fully migrated. */
   #done: string | undefined
@@ -159,7 +159,7 @@ export class Migrator<E> implements MigrationRun<E> {
  * Returns the steps to run, in order: the migrations added since the document was created, then their markers.
  * @param isNew whether the document was created on this device, even if its incarnation has no suffix.
  */
-function stepsOf(plans: readonly MigrationPlan[], incarnation: string, isNew: boolean): Step[] {
+export function stepsOf(plans: readonly MigrationPlan[], incarnation: string, isNew: boolean): Step[] {
   const first = plans.findLastIndex(({ suffix }) => incarnation.includes(suffix)) + 1
   const later = plans.slice(first)
   return [

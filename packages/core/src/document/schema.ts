@@ -34,6 +34,7 @@ import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import { Tree } from '../types/tree.ts'
 import { TwoPhaseSet } from '../types/two-phase-set.ts'
+import type { SchemaMigration } from './schema-migration.ts'
 
 /** Field names and their types. */
 export type FieldSpecs = Readonly<Record<string, Spec>>
@@ -47,6 +48,8 @@ export type RootFields<S extends FieldSpecs> = Fields<S> & { toJSON(): JsonOf<S>
 /** The type of a document's root, which is a struct. */
 export interface Schema<S extends FieldSpecs = FieldSpecs> extends Spec<Fields<S>> {
   readonly fields: S
+  /** The migrations that lead to this schema, oldest first. `defineMigration` adds them. */
+  readonly migrations?: readonly SchemaMigration[]
 }
 
 /** The type of a struct. */

@@ -59,10 +59,11 @@ export interface ServiceParts extends ServiceContext {
   readonly reader: Reader
   /** Performs the writes of requests. */
   readonly writer: Writes
+  /** Serves documents to sync connections. */
+  readonly live: LiveDocuments
 }
 
 interface Parts extends ServiceParts {
-  readonly live: LiveDocuments
   readonly peers: DocumentPeers | undefined
   /** Ends background work. */
   readonly stop: () => void

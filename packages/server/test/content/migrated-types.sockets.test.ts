@@ -11,8 +11,8 @@ test('a field has the type of its migration, even if no record has a value in it
   await old.loaded
   old.change(({ shapes }) => shapes.push({ label: '' }))
   await old.saved()
-  const migrations = [defineMigration({ name: 'labels', from, to }, () => {})]
-  const doc = at.client('backend', { nodeId: 'new' }).open('board', to, { migrations })
+  defineMigration({ name: 'labels', from, to }, () => {})
+  const doc = at.client('backend', { nodeId: 'new' }).open('board', to)
   await doc.loaded
   const ops = [set(['shapes', doc.root.shapes.idAt(0)], { label: 'box', note: { markdown: 'Hi' } })]
   const { json } = await at.call('backend', 'POST', 'docs/board/ops', { type: 'doc', ops })

@@ -68,10 +68,10 @@ test('a record is not set with a since from before a migration', async () => {
   const { version: since } = await call('PUT', '', { type: 'doc', value })
   const from = defineSchema({ shapes: orMap(struct({ label: lww<string>() })) })
   const to = defineSchema({ shapes: orMap(struct({ label: text() })) })
-  const migration = defineMigration({ name: 'texts', from, to }, (root, old) => {
+  defineMigration({ name: 'texts', from, to }, (root, old) => {
     root.shapes.get('a')?.label.insert(0, old.shapes.get('a')?.label.value ?? '')
   })
-  const doc = at.client('backend', { nodeId: 'laptop' }).open('old', to, { migrations: [migration] })
+  const doc = at.client('backend', { nodeId: 'laptop' }).open('old', to)
   await doc.loaded
   await until(() => doc.root.shapes.get('a')?.label.toString() === 'Box')
   await doc.saved()

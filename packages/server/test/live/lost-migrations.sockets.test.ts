@@ -7,7 +7,7 @@ import { type Site, startSite } from '../permissions/set-back-site.ts'
 
 const before = defineSchema({ notes: lww<string>() })
 const schema = defineSchema({ notes: text() })
-const toText = defineMigration({ name: 'text', from: before, to: schema }, ({ notes }, old) => {
+defineMigration({ name: 'text', from: before, to: schema }, ({ notes }, old) => {
   notes.insert(0, old.notes.value ?? '')
 })
 
@@ -22,7 +22,7 @@ async function setNotes(site: Site, value: string): Promise<void> {
 
 async function open(site: Site, who: string) {
   const { client, close } = site.connect(who)
-  const doc = client.open('plan', schema, { migrations: [toText] })
+  const doc = client.open('plan', schema)
   await doc.ready
   const sign = async (): Promise<void> => {
     await doc.loaded

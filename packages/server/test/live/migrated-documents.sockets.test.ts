@@ -7,7 +7,6 @@ import {
   ewFlag,
   list,
   lww,
-  type Migration,
   orMap,
   pnCounter,
   SchemaDoc,
@@ -39,7 +38,6 @@ const retype = defineMigration({ name: 'retype', from: first, to: second }, (roo
   if (old.done.value) root.done.enable()
   for (const { id, votes } of old.cards) if (votes.value) root.cards.byId(id)?.votes.increment(votes.value)
 })
-const migrations = [retype]
 
 async function begin(people: PeopleServer): Promise<OpenDoc<typeof first.fields>> {
   const old = people.client('anna', { nodeId: 'old' }).open('idea/1', first, { types: allTypes })
@@ -68,7 +66,7 @@ test.each([
     const change = Buffer.from(retype.change(old.snapshot())).toString('base64')
     await people.call('anna', 'POST', 'docs/idea%2F1/migrations', { change })
   }
-  const doc = people.client('anna').open('idea/1', second, { migrations })
+  const doc = people.client('anna').open('idea/1', second)
   await doc.loaded
   doc.change((root) => {
     root.title.set('Better plan')
@@ -97,8 +95,8 @@ test('a later migration brings a type back', async () => {
   const people = await startPeople()
   await begin(people)
   const third = defineSchema({ ...second.fields, votes: lww<number>() })
-  const back = defineMigration({ name: 'back', from: second, to: third }, ({ votes }) => votes.set(0))
-  const doc = people.client('anna').open('idea/1', third, { migrations: [retype, back] })
+  defineMigration({ name: 'back', from: second, to: third }, ({ votes }) => votes.set(0))
+  const doc = people.client('anna').open('idea/1', third)
   await doc.loaded
   doc.change(({ votes }) => votes.set(7))
   await doc.saved()
@@ -114,7 +112,7 @@ test('a reader sees that the document is not migrated, sends nothing, and migrat
     requests += 1
     return fetch(url, init)
   }
-  const doc = people.client('ben', { fetch: counting }).open('idea/1', second, { migrations })
+  const doc = people.client('ben', { fetch: counting }).open('idea/1', second)
   await doc.loaded
   expect([doc.status.needsMigration, doc.status.lastError, doc.toJSON().votes, requests]).toEqual([
     true,
@@ -133,7 +131,7 @@ test('somebody who may not write a field can neither migrate nor hide it', async
   })
   const old = await begin(people)
   const kiosk = people.client('anna', { nodeId: 'kiosk' })
-  const refused = kiosk.open('idea/1', second, { migrations })
+  const refused = kiosk.open('idea/1', second)
   await refused.loaded
   expect(refused.status).toMatchObject({ needsMigration: true, lastError: { problem: { code: 'PERMISSION_DENIED' } } })
   const stored = SchemaDoc.load(old.snapshot(), { actor: newActor('a'), types: allTypes })
@@ -149,13 +147,11 @@ test('ids that a migration stores are those of its records', async () => {
   await begin(people)
   const columns = list(struct({ name: lww<string>() }))
   const to = defineSchema({ columns, inbox: lww<string>(), limits: orMap(lww<number>()), about: text() })
-  const toColumns = defineMigration({ name: 'columns', from: first, to }, (root) => {
+  defineMigration({ name: 'columns', from: first, to }, (root) => {
     for (const name of ['To do', 'Done']) root.limits.open(root.columns.create({ name }).id).set(3)
     root.inbox.set(root.columns.idAt(0))
   })
-  const docs = ['a', 'b'].map((nodeId) =>
-    people.client('anna', { nodeId }).open('idea/1', to, { migrations: [toColumns] }),
-  )
+  const docs = ['a', 'b'].map((nodeId) => people.client('anna', { nodeId }).open('idea/1', to))
   for (const doc of docs) {
     await doc.loaded
     const ids = [...doc.root.columns].map(({ id }) => id)
@@ -166,17 +162,15 @@ test('ids that a migration stores are those of its records', async () => {
 test('a migration may be larger than other requests, and one above the limit of a change is reported', async () => {
   const people = await startPeople()
   await begin(people)
-  const to = defineSchema({ pages: list<string>() })
-  const adding = (count: number): Migration[] => [
-    defineMigration({ name: 'pages', from: first, to }, ({ pages }) => {
+  const adding = (count: number) =>
+    defineMigration({ name: 'pages', from: first, to: defineSchema({ pages: list<string>() }) }, ({ pages }) => {
       for (let i = 0; i < count; i += 1) pages.push('x'.repeat(1_000_000))
-    }),
-  ]
-  const tooLarge = people.client('anna', { nodeId: 'a' }).open('idea/1', to, { migrations: adding(17) })
+    }).to
+  const tooLarge = people.client('anna', { nodeId: 'a' }).open('idea/1', adding(17))
   await expect(tooLarge.loaded).rejects.toThrow(/"pages" failed.*changeBytesMax/)
   await tooLarge.close()
   const count = process.env.JOINERY_SOAK ? 16 : 2
-  const doc = people.client('anna', { nodeId: 'b' }).open('idea/1', to, { migrations: adding(count) })
+  const doc = people.client('anna', { nodeId: 'b' }).open('idea/1', adding(count))
   await doc.loaded
   expect([doc.root.pages.length, doc.status.lastError]).toEqual([count, undefined])
 })

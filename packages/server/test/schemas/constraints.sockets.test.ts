@@ -56,13 +56,13 @@ test.each([
 
 test('only a registered migration may break a constraint', async () => {
   const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
-  const named = (name: string) => [defineMigration({ name, from, to: schema }, (root) => root.status.set('lost'))]
+  const named = (name: string) =>
+    defineMigration({ name, from, to: defineSchema(schema.fields) }, (root) => root.status.set('lost')).to
   const at = await startPeople()
   await at.call('backend', 'PUT', DOC, { type: 'doc', value: { done: { type: 'lww', value: true } } })
-  const schemas = describeSchemas({ 'issue/': { schema, migrations: named('status'), constraints } })
+  const schemas = describeSchemas({ 'issue/': { schema: named('status'), constraints } })
   await at.call('backend', 'PUT', 'schemas', { schemas })
-  const migrate = (name: string) =>
-    migrateDocuments(at.client('backend'), 'issue/', { schema, migrations: named(name) })
+  const migrate = (name: string) => migrateDocuments(at.client('backend'), 'issue/', { schema: named(name) })
   expect((await migrate('other')).failed).toMatchObject([{ reason: expect.stringContaining('/status') }])
   expect(await migrate('status')).toEqual({ migrated: 1, failed: [] })
 })

@@ -153,17 +153,42 @@ test('a push is for administrators, reports hidden values, and survives a restar
 
 test('a new document needs no migration, and an old one is not shown as empty', async () => {
   const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
-  const migrations = [defineMigration({ name: 'status', from, to: schema }, (root) => root.status.set('migrated'))]
+  defineMigration({ name: 'status', from, to: schema }, (root) => root.status.set('migrated'))
   const at = await startTeam()
   await at.call('backend', 'PUT', DOC, { type: 'doc', value: { done: { type: 'lww', value: true } } })
-  const schemas = describeSchemas({ 'issue/': { schema, migrations } })
+  const schemas = describeSchemas({ 'issue/': { schema } })
   expect((await at.call('backend', 'PUT', 'schemas', { schemas })).json.reports[0].unmigrated).toBe(1)
   expect((await read(at)).detail).toContain('lacks the migration "status"')
   await at.call('backend', 'PUT', 'docs/issue%2F2', { value: { status: 'new' } })
-  const docs = ['issue/1', 'issue/2'].map((id) => at.client('anna').open(id, schema, { migrations }))
+  const docs = ['issue/1', 'issue/2'].map((id) => at.client('anna').open(id, schema))
   await Promise.all(docs.map(({ loaded }) => loaded))
   expect(docs.map(({ root }) => root.status.value)).toEqual(['migrated', 'new'])
   expect((await read(at)).value).toEqual({ status: 'migrated' })
+})
+
+test('a server that has loaded the migrations runs them once, when anybody reads the document', async () => {
+  const first = defineSchema({ done: lww<boolean>() })
+  const second = defineSchema({ status: lww<string>() })
+  const schema = defineSchema({ status: text() })
+  defineMigration({ name: 'status', from: first, to: second }, (root, old) => {
+    if (old.done.value === false) throw new Error('not yet')
+    root.status.set('done')
+  })
+  defineMigration({ name: 'text', from: second, to: schema }, (root, old) => root.status.append(`${old.status.value}!`))
+  const store = memoryStore()
+  const before = await startPeople({ store })
+  for (const [id, value] of [true, false].entries())
+    await before.call('backend', 'PUT', `docs/issue%2F${id}`, { type: 'doc', value: { done: { type: 'lww', value } } })
+  await before.call('backend', 'PUT', 'docs/issue%2F0/access/user:ben', { role: 'reader' })
+  await before.sync.close()
+  const at = await startPeople({ store, schemas: { 'issue/': schema } })
+  const get = async (who: string, path: string) => (await at.call(who, 'GET', `docs/issue%2F${path}`)).json
+  expect(await get('eve', '0')).toMatchObject({ status: 403 })
+  expect((await get('backend', '0?stored=true')).value).toEqual({ done: true })
+  const reads = await Promise.all([get('ben', '0'), get('ben', '0')])
+  expect(reads.map(({ value }) => value)).toEqual([{ status: 'done!' }, { status: 'done!' }])
+  expect((await get('backend', '0?stored=true')).value).toEqual({ done: true, status: 'done!' })
+  expect(await get('backend', '1')).toMatchObject({ status: 409, detail: expect.stringContaining('could not migrate') })
 })
 
 test('without a schema, refuses a write whose type differs from the stored one', async () => {

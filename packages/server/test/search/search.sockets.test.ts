@@ -152,7 +152,7 @@ test('warns once of a searched path that the schema does not have', async () => 
 test('warns of documents that lack a migration, and migrates them without anybody opening them', async () => {
   const at = await startTeam()
   const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: lww<string>() })]
-  const status = defineMigration({ name: 'status', from, to: schema }, (root, old) =>
+  defineMigration({ name: 'status', from, to: schema }, (root, old) =>
     root.status.set(old.done.value ? 'done' : 'open'),
   )
   for (const value of [true, false]) {
@@ -160,7 +160,7 @@ test('warns of documents that lack a migration, and migrates them without anybod
   }
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
-  const options = { schema, migrations: [status] }
+  const options = { schema }
   const list = collection(at.client('ben'), 'issue/', { ...options, fields: ['status'] }).find({
     where: { status: 'open' },
   })
@@ -173,11 +173,11 @@ test('warns of documents that lack a migration, and migrates them without anybod
 test('a list omits a value that still has the type from before a migration', async () => {
   const at = await startTeam()
   const [from, schema] = [defineSchema({ owner: lww<string>() }), defineSchema({ owner: orSet<string>() })]
-  const migrations = [defineMigration({ name: 'owners', from, to: schema }, () => {})]
+  defineMigration({ name: 'owners', from, to: schema }, () => {})
   await at.call('anna', 'PUT', 'docs/issue%2F1', { type: 'doc', value: { owner: { type: 'lww', value: 'ann' } } })
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   onTestFinished(() => warn.mockRestore())
-  const list = collection(at.client('ben'), 'issue/', { schema, migrations, fields: ['owner'] }).find()
+  const list = collection(at.client('ben'), 'issue/', { schema, fields: ['owner'] }).find()
   await list.loaded
   expect(list.items).toEqual([{ id: 'issue/1', fields: {} }])
 })

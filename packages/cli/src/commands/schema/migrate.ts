@@ -64,9 +64,8 @@ function refusalOf(client: Client): Promise<never> {
 async function migrateEach(sdk: Sdk, client: Client, schemas: Schemas): Promise<Outcome[]> {
   const outcomes: Outcome[] = []
   for (const [prefix, given] of Object.entries(schemas)) {
-    if (!('schema' in given) || !given.migrations?.length) continue
-    const options = { schema: given.schema as Schema, migrations: given.migrations }
-    outcomes.push({ prefix, ...(await sdk.migrateDocuments(client, prefix, options)) })
+    const schema = ('schema' in given ? given.schema : given) as Schema
+    if (schema.migrations) outcomes.push({ prefix, ...(await sdk.migrateDocuments(client, prefix, { schema })) })
   }
   return outcomes
 }

@@ -5,6 +5,7 @@ import type { ServiceParts } from '../../api/assemble.ts'
 import { loadConverters } from '../../content/rich-text/load.ts'
 import { ServerError } from '../../errors.ts'
 import type { Caller, DocumentState, DocumentValue, Operation, PutAnswer } from '../../types.ts'
+import { MigrationOnRead } from './migration-on-read.ts'
 import { plainRecord } from './plain-value.ts'
 import type { RegisteredSchema } from './registered-schema.ts'
 import type { SchemaBook } from './schema-book.ts'
@@ -23,7 +24,10 @@ export class PlainDocuments {
     const schema = this.#schemaOf(caller, id)
     const { readRichText } = await loadConverters()
     const rendering = { richText: (stored: Struct) => readRichText(stored, 'markdown'), hasIds: true }
+    const next = version === undefined ? this.#book.migrating(schema) : undefined
+    const migration = next && new MigrationOnRead(this.#parts, { tenant: caller.tenant, id }, schema, next)
     const render = async (doc: Doc, state: DocumentState): Promise<JsonValue> => {
+      if (state.type === 'doc' && migration?.prepare(doc)) return null
       requireFitting(
         doc,
         state,
@@ -32,7 +36,10 @@ export class PlainDocuments {
       )
       return plainRecord(doc.find([]), schema.description.types, rendering)
     }
-    return await this.#parts.reader.get(caller, id, { version, render })
+    for (;;) {
+      const read = await this.#parts.reader.get(caller, id, { version, render })
+      if (!(await migration?.store())) return read
+    }
   }
 
   async put(caller: Caller, id: string, request: PlainPutRequest): Promise<PutAnswer> {

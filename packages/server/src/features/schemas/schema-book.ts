@@ -1,5 +1,6 @@
 /** The schemas of all tenants, kept in the store and shared by all its servers. */
 import type { JsonValue } from '@joinery/core'
+import { migratingOf, type NextMigration } from '@joinery/core/internal'
 import type { SchemaDescription } from '@joinery/core/json-schema'
 import type { DocumentKey } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
@@ -21,6 +22,8 @@ interface Compiled {
 export class SchemaBook {
   readonly #values: SharedValues
   readonly #mutex = new KeyedMutex()
+  /** The code of the migrations that this process has loaded, by the prefix and the names of the migrations. */
+  readonly #code = new Map<string, NextMigration | undefined>()
   #compiled: ReadonlyMap<string, Compiled> = new Map()
 
   /** @param common replaces the schemas that apply to all tenants, if it is given. */
@@ -29,6 +32,7 @@ export class SchemaBook {
     common: readonly SchemaDescription[] | undefined,
   ): Promise<SchemaBook> {
     const book = new SchemaBook(options)
+    for (const each of common ?? []) book.#code.set(migrationsKey(each), migratingOf(each))
     await book.refresh()
     if (common === undefined || textOf(common) === book.#compiled.get(ALL)?.text) return book
     const ready = await Promise.all(
@@ -66,6 +70,11 @@ export class SchemaBook {
     return found
   }
 
+  /** Returns undefined unless this process has the code of this schema's migrations. */
+  migrating({ description }: RegisteredSchema): NextMigration | undefined {
+    return this.#code.get(migrationsKey(description))
+  }
+
   /** @param ready new schemas that are compiled already. */
   async change(
     tenant: string,
@@ -98,6 +107,8 @@ function compileAll(
   const byText = new Map(ready.map((each) => [JSON.stringify(each.description), each]))
   return Promise.all(descriptions.map((each) => byText.get(JSON.stringify(each)) ?? RegisteredSchema.of(each)))
 }
+
+const migrationsKey = ({ prefix, migrations }: SchemaDescription): string => JSON.stringify([prefix, migrations])
 
 function textOf(schemas: readonly SchemaDescription[]): string | undefined {
   requireFew(schemas)
