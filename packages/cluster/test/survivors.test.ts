@@ -59,7 +59,7 @@ test('a machine is made whole although the first attempt fails, and nothing else
       return Promise.reject(new Error('overloaded'))
     })
   })
-  await expect.poll(() => all.map((each) => each.getVm('vm-0')?.cpuCores), { timeout: 10_000 }).toEqual([4, 4, 4])
+  await expect.poll(() => all.map((each) => each.getVm('vm-0')?.cpuCores)).toEqual([4, 4, 4])
 })
 
 test('a concurrent update brings back no field, tag or assignment that was cleared', async () => {

@@ -50,7 +50,8 @@ describe.each(words)('in "%s", %s is replaced with %s and %s', (around, old, one
     await replace(ann, one)
     await replace(ben, other)
     ann.apply(ben.snapshot())
-    expect(wanted).toContain(`${places[place].get(ann.root)}`)
+    // Two people who have erased everything start a paragraph each.
+    expect(wanted).toContain(`${places[place].get(ann.root)}`.replace(around === '_' ? '\n' : ' ', ' '))
   }
 
   test.each(Object.keys(places) as Place[])('by setting a %s', (place) =>

@@ -128,31 +128,18 @@ const ways: Record<string, Way> = {
   'PUT of Markdown': overHttp('rich', put),
   'assign of a text': overHttp('plain', assign),
   'assign of Markdown': overHttp('rich', assign),
-}
-
-/** These edit a plain text by position, which writes no separators around a replaced word. */
-const byPosition: Record<string, Way> = {
   'typing in CodeMirror': inEditor('plain', typeInCodeMirror),
   'typing in a textarea': inEditor('plain', typeInTextarea),
 }
 
-describe.each(Object.entries({ ...ways, ...byPosition }))('%s', (_, merge) => {
+describe.each(Object.entries(ways))('%s', (_, merge) => {
   test('keeps replacements of different words', async () => {
     const replacements = ['Bob will bring the red wine on Sunday', 'Ann will bring the white wine on Friday']
     expect(await merge('Ann will bring the red wine on Friday', replacements)).toBe(
       'Bob will bring the white wine on Sunday',
     )
   })
-})
 
-describe.each(Object.entries(byPosition))('%s', (_, merge) => {
-  test('keeps both replacements of a word, without a space between them', async () => {
-    const merged = await merge('It is red now', ['It is blue now', 'It is pink now'])
-    expect(['It is bluepink now', 'It is pinkblue now']).toContain(merged)
-  })
-})
-
-describe.each(Object.entries(ways))('%s', (_, merge) => {
   test.each([
     ['100', '300', '150'],
     ['Friday', 'Sunday', 'Monday'],

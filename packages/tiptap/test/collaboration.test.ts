@@ -35,7 +35,7 @@ describe.each([
     ['Ctrl+Z and Ctrl+Y', press('z'), press('y')],
     ['Ctrl+Z and Ctrl+Shift+Z', press('z'), press('Z', true)],
     ['the menus of the browser', input('historyUndo'), input('historyRedo')],
-  ])('%s use the undo of the document', async (_, undo, redo) => {
+  ])('%s use the undo of the field', async (_, undo, redo) => {
     const { ada, ben, sync } = await pair(kit)
     expect(ada.can().undo()).toBe(false)
     type(ada, ' today', 'noon')
@@ -50,6 +50,7 @@ describe.each([
     redo(ada)
     expect(ada.document.undo).toMatchObject({ canRedo: true })
     Reflect.deleteProperty(ada.document, 'access')
+    ada.view.updateState(ada.state)
     redo(ada)
     await sync()
     expect(ben.getText()).toBe('Sail home at noon today')

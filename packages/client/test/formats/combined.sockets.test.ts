@@ -4,7 +4,7 @@ import { testActor } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import type { PeopleServer } from '../../../server/test/live/people.ts'
 import { documentEncryption } from '../../src/encrypted.ts'
-import { type Client, collection, readVersion } from '../../src/index.ts'
+import { type Client, collection, type OpenOptions, readVersion } from '../../src/index.ts'
 import { ID, startDevice, startPeople, until } from '../encrypted/support.ts'
 import { extend, fill, point, type Root, rename, schema } from './fixture.ts'
 
@@ -17,8 +17,8 @@ function after(...edits: Edit[]) {
   return doc.toJSON()
 }
 
-async function open(client: Client, edits: Edit[] = [], id = 'site') {
-  const doc = client.open(id, schema)
+async function open(client: Client, edits: Edit[] = [], id = 'site', options: OpenOptions = {}) {
+  const doc = client.open(id, schema, options)
   await doc.loaded
   for (const edit of edits) doc.undo.group(() => doc.change(edit))
   await doc.saved()

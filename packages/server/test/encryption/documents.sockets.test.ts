@@ -138,7 +138,8 @@ test.each([
 ] as const)('a migration of %s results in %j', async (field, expected) => {
   const at = await startPeople()
   await createDiary(at)
-  const migration = defineMigration({ name: 'next', from: schema, to: schema }, (root) => root[field].set('a', 'b'))
+  const to = defineSchema(schema.fields)
+  const migration = defineMigration({ name: 'next', from: schema, to }, (root) => root[field].set('a', 'b'))
   const change = Buffer.from(migration.change(await snapshotOf(at))).toString('base64')
   expect((await at.call('anna', 'POST', `${DIARY}/migrations`, { change })).json).toMatchObject(expected)
 })

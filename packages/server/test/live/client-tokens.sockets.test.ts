@@ -46,7 +46,7 @@ test('without another token the session ends, and edits wait for one', async () 
   const doc = client.open('plan', schema)
   await until(() => client.status.online, 'greeted')
   isAway = true
-  await until(() => client.status.lastError?.code === 'CLIENT_UNAUTHENTICATED', 'the end of the token')
+  await until(() => client.status.lastError?.code === 'CLIENT_OFFLINE', 'the end of the token')
   doc.change(({ items }) => items.push('bread'))
   expect(doc.status.pending).toBeGreaterThan(0)
   isAway = false

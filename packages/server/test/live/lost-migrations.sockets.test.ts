@@ -7,7 +7,7 @@ import { type Site, startSite } from '../permissions/set-back-site.ts'
 
 const before = defineSchema({ notes: lww<string>() })
 const schema = defineSchema({ notes: text() })
-defineMigration({ name: 'text', from: before, to: schema }, ({ notes }, old) => {
+const toText = defineMigration({ name: 'text', from: before, to: schema }, ({ notes }, old) => {
   notes.insert(0, old.notes.value ?? '')
 })
 
