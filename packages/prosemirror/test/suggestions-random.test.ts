@@ -16,6 +16,14 @@ const removed = ['copyLast', 'heading', 'remove'].map((does) => ({ who: 1, does,
 const replaced = [['type'], ['heading'], ['type', 'numbers']].map((suggested): [typeof removed] => [
   ['rule', ...suggested].map((does, i) => ({ who: Math.min(i, 1), does, at: 0, size: 0, text: 'a' })),
 ])
+/** Suggestions for a first line that another user's first key hides. */
+const hidden = ['quote', 'type', 'type', 'rule'].map((does, i) => ({
+  who: i === 2 ? 0 : 2,
+  does,
+  at: 0,
+  size: 0,
+  text: 'a',
+}))
 
 test('edits of who suggests change nothing until they are accepted', async () => {
   await fc.assert(
@@ -49,6 +57,6 @@ test('edits of who suggests change nothing until they are accepted', async () =>
       for (const editor of editors) await expectSame(editor)
       for (const editor of editors) editor.close()
     }),
-    { seed: historySeed, numRuns: historyRuns, examples: [[removed], ...replaced] },
+    { seed: historySeed, numRuns: historyRuns, examples: [[removed], [hidden], ...replaced] },
   )
 })

@@ -80,6 +80,8 @@ const typeInTextarea: Editing = (doc, first, value) => {
   const element = document.createElement('textarea')
   const unbind = bindText(element, doc as unknown as LiveDoc<typeof edited.fields>, ({ plain }) => plain)
   for (const { from, to, key } of retyping(first, value)) {
+    element.setSelectionRange(from, to)
+    element.dispatchEvent(new InputEvent('beforeinput'))
     element.setRangeText(key, from, to, 'end')
     element.dispatchEvent(new InputEvent('input'))
   }

@@ -222,14 +222,22 @@ const apart: Play = (kind, seeds, log) => {
   must(users[0].read() === users[1].read(), `Bob has ${users[1].read()}`)
 }
 
-/** Ann adds an item in one step. Whatever Bob does in it, deletions included, her undo leaves the item there. */
+/**
+ * Ann adds an item in one step. Whatever Bob does in it, deletions included, her undo leaves the item there. From the
+ * value of a key that is not a record, she may take back her own part.
+ */
 const editedByBob: Play = (kind, [seed = 0, ...seeds], log) => {
   const [ann, bob] = [new User(kind, 'ann'), new User(kind, 'bob')]
-  const token = (): string => String.fromCharCode(FIRST_TOKEN + 2 * log.push('token'))
+  const token = (first = 0): string => String.fromCharCode(FIRST_TOKEN + 2 * log.push('token') + first)
   const editor: Editor = { ...seededRandom(seed), token }
   const itemsOf = (user: User) => user.doc.field('items', list(kind.spec))
   const valuesOf = (user: User) => user.doc.field('values', orMap(kind.spec))
-  const read = (): string => JSON.stringify([itemsOf(ann).map(kind.read), kind.read(valuesOf(ann).open('k'))])
+  const isRecord = /^(struct|orMap|mixedMap|reordered|json)/.test(kind.name)
+  const read = (): string => {
+    const value = JSON.stringify(kind.read(valuesOf(ann).open('k')))
+    const kept = isRecord ? value : (value.match(/[\u4e00-\u9fff]/g) ?? []).filter(isBobs)
+    return JSON.stringify([itemsOf(ann).map(kind.read), valuesOf(ann).keys(), kept])
+  }
   ann.doc.change(() => {
     for (const item of [itemsOf(ann).create(), valuesOf(ann).open('k')]) {
       for (let i = 0; i < 6; i += 1) kind.edit(item, editor)
@@ -237,7 +245,7 @@ const editedByBob: Play = (kind, [seed = 0, ...seeds], log) => {
   })
   send(ann, bob, log, 'added')
   const edits = [itemsOf(bob).get(0), valuesOf(bob).open('k')].map((item, i) =>
-    bob.doc.change(() => kind.edit(item, { ...seededRandom(seeds[i] ?? 0), token })),
+    bob.doc.change(() => kind.edit(item, { ...seededRandom(seeds[i] ?? 0), token: () => token(1) })),
   )
   if (edits.includes(undefined)) return
   send(bob, ann, log, 'bob')

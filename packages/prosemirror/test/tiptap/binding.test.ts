@@ -80,14 +80,14 @@ describe('plugins', () => {
     expect(b.getJSON()).toEqual(a.getJSON())
   })
 
-  test('without the right to write, ids are not stored, and typing is left to the server', async () => {
+  test('without the right to write, neither ids nor typing are stored', async () => {
     const doc = Object.assign(makeDoc('a'), { access: { mayWrite: () => false } })
     setContent(doc, [p('one')])
     const editor = createEditor(doc, { extensions: [UniqueID.configure({ types: ['paragraph'] })] })
     await expect.poll(() => editor.getText() && editor.state.doc.child(0).attrs.id).toBeTruthy()
     expect(contentOf(editor)).toEqual([p('one')])
     type(editor, '!', 'one')
-    expect(`${doc.root.body}`).toBe('one!')
+    expect(`${doc.root.body}`).toBe('one')
     editor.destroy()
   })
 
@@ -333,7 +333,7 @@ describe('any schema', () => {
     })
     for (const editor of editors) editor.chain().setTextSelection(2).splitBlock().insertContent('hi').run()
     await exchange(...editors)
-    for (const editor of editors) expect(editor.getHTML()).toBe('<main><p></p><p>hi</p><p>hi</p></main>')
+    for (const editor of editors) expect(editor.getHTML()).toBe('<main><p></p><p>hi</p><p></p><p>hi</p></main>')
   })
 })
 

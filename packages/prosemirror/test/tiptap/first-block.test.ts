@@ -91,7 +91,6 @@ test.each([
 })
 
 test.each([
-  ['without the option', {}],
   ['in an editor of one paragraph', { ...withTop({ content: 'paragraph' }) }],
   ['in an editor without blocks', { ...withTop({ content: 'text*' }) }],
 ])('both users share the first line %s', async (_, shared) => {

@@ -1,5 +1,5 @@
 /** What the server does and refuses to do with an encrypted document. */
-import { Doc, defineMigration, encodeBundle, orMap } from '@joinery/core'
+import { Doc, defineMigration, defineSchema, encodeBundle, orMap } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { migrate } from '@joinery/storage/archive'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'

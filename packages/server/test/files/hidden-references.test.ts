@@ -23,6 +23,7 @@ async function start(type: DocumentType) {
   return {
     ...server,
     store,
+    schemas,
     /** Resolves to the JSON of the document. */
     async edit(...ops: Operation[]): Promise<string> {
       const answer = await server.service.ops(caller, 'plan', { type, since: { version }, ops })
@@ -50,9 +51,9 @@ test.each([
 })
 
 test('a field keeps its file while another version of the schema uses its name for another type', async () => {
-  const { edit, pass, read, service } = await start('doc')
+  const { edit, pass, read, schemas } = await start('doc')
   await edit({ path: ['cover'], of: 'lww', set: hash })
-  await service.schemas?.push(caller, describeSchemas({ plan: defineSchema({ cover: text() }) }))
+  await schemas.change(caller.tenant, () => describeSchemas({ plan: defineSchema({ cover: text() }) }))
   expect(await edit({ path: ['cover'], of: 'text', type: 'insert', index: 0, text: 'none' })).not.toContain(hash)
   await pass(40)
   expect(await read('plan', file)).toEqual(file)

@@ -187,15 +187,23 @@ export class Suggestions {
       .map((block) => formatted.reduce((changed, part, i) => this.#formatted(changed, part, retyped[i]), block))
       .map((block) => ({ ...block, inside: block.inside.map((each) => changes.reduce(changedContainer, each)) }))
     const cells = suggestedCells(this.#stored.index.suggested, STRUCK)
-    return { type: 'doc', content: toTree(arrangedWithout(text.parts, this.#inOrder(blocks), struck, cells)) }
+    return {
+      type: 'doc',
+      content: toTree(arrangedWithout(text.parts, this.#inOrder(blocks, formatted), struck, cells)),
+    }
   }
 
   /** Sorts previewed blocks into the display order that their new containers would give them. */
-  #inOrder(blocks: readonly PlacedBlock[]): readonly PlacedBlock[] {
+  #inOrder(blocks: readonly PlacedBlock[], formatted: readonly StoredPart[]): readonly PlacedBlock[] {
     const { index } = this.#stored
     const byLine = new Map<number, PlacedBlock[]>()
     for (const block of blocks) pushTo(byLine, index.lines.at(block.from).index, block)
-    const order = shownOrder(index, (line) => byLine.get(line)?.[0]?.inside ?? [])
+    // A hidden first line has no block, but its containers still affect the order.
+    const moved = formatted.findLast(({ value, ranges }) => value.inside && !value.changes && covers(ranges, -1))
+    const aroundFirst = moved?.value.inside
+      ? this.#stored.pathOf(moved.value.inside)
+      : index.containers.around(index.blocksOf([0])[0]?.inside)
+    const order = shownOrder(index, (line) => byLine.get(line)?.[0]?.inside ?? aroundFirst)
     return (order ?? [...index.lines.all.keys()]).flatMap((line) => byLine.get(line) ?? [])
   }
 
