@@ -1,7 +1,7 @@
 /** Internal exports for the other Joinery packages. This entry point is not published. */
 
 export { type Budget, spend, spendOnJson, withBudget } from './budget.ts'
-export { migrationReplica, RESTORE_AUTHOR, SUCCESSOR_MARK } from './causality/reserved-actors.ts'
+export { migrationReplica, RESTORE_AUTHOR, SEED_REPLICA, SUCCESSOR_MARK } from './causality/reserved-actors.ts'
 export { canonicalJson } from './codec/canonical-json.ts'
 export { checksum32 } from './codec/checksum.ts'
 export { type Difference, difference, isSameJson } from './codec/difference.ts'
@@ -35,7 +35,7 @@ export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/
 export { replaceMember, withTextWriter } from './document/json/write.ts'
 export { latestMicrosOf } from './document/latest-time.ts'
 export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
-export { hasMigration, incarnationSuffix } from './document/migration-marks.ts'
+export { hasAuthor, hasMigration, incarnationSuffix } from './document/migration-marks.ts'
 export {
   type MigrationFailure,
   type MigrationPlan,

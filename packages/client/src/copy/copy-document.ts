@@ -4,13 +4,17 @@
  * a missing file.
  */
 import type { FieldSpecs } from '@joinery/core'
+import { hasAuthor, SEED_REPLICA } from '@joinery/core/internal'
 import { CopiedContent } from '@joinery/core/internal/copy-content'
+import { emptyMigration } from '@joinery/core/internal/migration-change'
 import { refuse } from '@joinery/http-client/common'
+import { migrateDocument } from '@joinery/http-client/document-requests'
 import { partsOf } from '../client/parts.ts'
 import type { Client } from '../client/types.ts'
 import type { Document } from '../document/documents.ts'
 import { partsOfDocument } from '../document/parts.ts'
 import type { OpenDoc } from '../document/types.ts'
+import { withCredentials } from '../requests/with-credentials.ts'
 import { putGrant } from '../sharing/grant-requests.ts'
 import { catchUp, storedFormOf } from '../up-to-date/up-to-date.ts'
 import { DocumentWatch } from '../up-to-date/watch.ts'
@@ -82,6 +86,7 @@ async function fill(client: Client, source: Document, target: Document, options:
   try {
     const files = await watch.race(readFiles(client, source.id, content.toJSON(), signal))
     await watch.race(create(target))
+    if (!storedFormOf(target).isOpaque && hasAuthor(doc, SEED_REPLICA)) await watch.race(markSeeded(target))
     if (options.owner !== undefined) await watch.race(putGrant(target.context, target.id, options.owner, 'owner'))
     const added = await writeFiles(client, target.id, files, watch)
     target.replica.requireWritable()
@@ -127,6 +132,12 @@ async function create(target: Document): Promise<void> {
   // Encrypted documents that are created at the same time merge instead.
   const isShared = storedFormOf(target).isOpaque ? stored.version().size > 1 : stored.incarnation !== doc.incarnation
   if (isShared) refuseId(target.id)
+}
+
+/** Stores an empty seed, so that the real one does not fill the fields that were emptied in the original. */
+function markSeeded({ context, id, replica }: Document): Promise<void> {
+  const empty = emptyMigration(SEED_REPLICA, replica.doc.incarnation)
+  return withCredentials(context, (options) => migrateDocument(id, empty, options))
 }
 
 function refuseId(id: string): never {

@@ -83,7 +83,11 @@ export class Documents {
       refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)
     }
     // Show a late seed in a microtask: the caller may be rendering while other components show the document.
-    if (seed && !opened.seed) void Promise.resolve().then(() => document.replicas.showSeed(seed))
+    if (seed && !opened.seed)
+      queueMicrotask(() => {
+        document.replicas.showSeed(seed)
+        document.touch()
+      })
     opened.seed ??= seed
     for (const part of document.parts) part.open?.()
     opened.count += 1

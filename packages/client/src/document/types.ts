@@ -44,7 +44,7 @@ export interface DocStatus {
    * first opened offline. Do not present the document as empty in that case. Valid once the document is ready.
    */
   readonly known?: boolean
-  /** True while the document still needs one of its schema's migrations. Absent if there are none. */
+  /** True while the document still needs one of its schema's migrations. Absent without migrations or a seed. */
   readonly needsMigration?: boolean
   /**
    * The number of local changes not yet stored on the server, for display to users. Consecutive edits to the same text

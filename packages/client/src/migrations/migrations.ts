@@ -1,6 +1,6 @@
-/** The migrations of an open document. The code that runs them comes with `defineMigration`. */
+/** Brings an open document up to its migrations and its seed. The code that runs them comes with their definitions. */
 
-import type { Schema, TypeTable } from '@joinery/core'
+import type { Schema, Seed, TypeTable } from '@joinery/core'
 import { type MigrationFailure, type MigrationRun, planOf, typesOfMigrations } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import { migrateDocument } from '@joinery/http-client/document-requests'
@@ -29,16 +29,20 @@ export const migrations: ClientFeature = {
   handle(document) {
     const { id, context } = document
     let state: MigrationRun<ClientError> | undefined
+    let planned: Seed | undefined
     const submit = async (change: Uint8Array): Promise<void> => {
       const stored = (await contentCipherOf(context, id)?.migration(change)) ?? change
       await withCredentials(context, (options) => migrateDocument(id, stored, options))
     }
     const start = (): void => {
-      const { migrations } = document.options.schema
-      if (!migrations) return
+      const { schema, seed, type } = document.replicas.options
+      const { migrations = [] } = schema
+      planned = seed
+      // Only a back end begins a document without its seed, and it cannot write an encrypted one.
+      const seeds = seed && type === 'doc' && !contentCipherOf(context, id) ? [seed] : []
+      const plans = [...migrations, ...seeds].map(planOf)
       state?.close()
       const { replica } = document
-      const plans = migrations.map(planOf)
       const onStatus = (): void => document.touch()
       state = plans[0]?.start(plans, {
         replica,
@@ -51,9 +55,10 @@ export const migrations: ClientFeature = {
         retryLater: (failures, run) => context.host.setTimer(connectWaitMs(context, failures), run),
         onStatus,
       })
+      if (!state) return
       // Deferred, because the caller may be rendering.
       void Promise.resolve().then(onStatus)
-      if (replica.isReady && state?.isBehind) document.loading.reopen()
+      if (replica.isReady && state.isBehind) document.loading.reopen()
     }
     return {
       get migration() {
@@ -63,7 +68,7 @@ export const migrations: ClientFeature = {
         if (!state) start()
       },
       onSwitch: start,
-      touch: () => state?.touch(),
+      touch: () => (planned === document.replicas.options.seed ? state?.touch() : start()),
       close: () => state?.close(),
     }
   },

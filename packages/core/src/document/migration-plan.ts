@@ -8,9 +8,9 @@ import type { BareDoc } from './bare-doc.ts'
 import type { Versioned } from './migration-marks.ts'
 import type { FieldSpecs } from './schema.ts'
 
-/** A migration, or a marker: an empty change that records a skipped migration or retired fields. */
+/** A migration, a late seed, or a marker: an empty change that records a skipped migration or retired fields. */
 export interface Step {
-  /** The migration's name. Absent for a marker. */
+  /** The migration's name. Absent for a seed or marker. */
   readonly name?: string
   isDone(doc: Versioned): boolean
   /** @param warn receives errors that a migration throws while converting deleted tree nodes. */
@@ -66,7 +66,7 @@ export interface MigrationRun<E> {
 
 export interface MigrationPlan {
   /** The suffix that a new document adds to its incarnation to show that it does not need this migration. */
-  readonly suffix: string
+  readonly suffix?: string
   readonly step: Step
   /** Marks a document as migrated without running the migration function. */
   readonly skip: Step

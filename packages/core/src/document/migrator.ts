@@ -160,7 +160,7 @@ export class Migrator<E> implements MigrationRun<E> {
  * @param isNew whether the document was created on this device, even if its incarnation has no suffix.
  */
 export function stepsOf(plans: readonly MigrationPlan[], incarnation: string, isNew: boolean): Step[] {
-  const first = plans.findLastIndex(({ suffix }) => incarnation.includes(suffix)) + 1
+  const first = plans.findLastIndex(({ suffix }) => suffix && incarnation.includes(suffix)) + 1
   const later = plans.slice(first)
   return [
     ...later.map(({ step, skip }) => (isNew ? skip : step)),

@@ -1,7 +1,9 @@
+import { PLAN } from '../document/migration-plan.ts'
 import type { NoPromise } from '../document/no-promise.ts'
 import { RESEED } from '../document/reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
 import { makeSeed, type Seed } from '../document/seed.ts'
+import { lateSeed } from './late-seed.ts'
 import { reseed } from './reseed.ts'
 
 /**
@@ -13,5 +15,6 @@ export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
-  return Object.assign(makeSeed<S, R>(schema, fill), { [RESEED]: reseed })
+  const seed = makeSeed<S, R>(schema, fill)
+  return Object.assign(seed, { [RESEED]: reseed, [PLAN]: lateSeed(seed) })
 }

@@ -1,5 +1,5 @@
-/** Applies migrations that clients submit. A document accepts only the first migration with a given name. */
-import { type Change, CoreError, encodeBundle, isMigration, openChange } from '@joinery/core'
+/** Applies migrations that clients submit. A document accepts only the first of each name, and the first seed. */
+import { type Change, CoreError, encodeBundle, isMigration, isSeed, openChange } from '@joinery/core'
 import { storedMigration } from '@joinery/core/internal/migration-change'
 import { SessionRefusal } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
@@ -18,13 +18,14 @@ export async function migrateDocument(
   id: string,
   change: Uint8Array,
 ): Promise<boolean> {
-  const { bytes, isSkipped } = storedMigration(openMigration(change))
+  const opened = openMigration(change)
+  const { bytes, isSkipped } = isSeed(opened) ? { bytes: change, isSkipped: false } : storedMigration(opened)
   try {
     const wanted = { id, type: 'doc', actor: '', from: { by: 'nothing' } } as const
     const { document } = await live.open(caller, wanted)
     try {
       if (document.incarnation === '') throw new ServerError('NOT_FOUND', 'the document to migrate does not exist')
-      const made = { principal: caller, source: {}, type: 'doc', mayRecover: false }
+      const made = { principal: caller, source: {}, type: 'doc', mayRecover: false, isOnlySeed: true }
       const { refusal } = await document.submit({ ...made, payload: encodeBundle([bytes]) })
       if (refusal !== undefined) throw refusal
       return !isSkipped
@@ -56,7 +57,7 @@ const codes: Readonly<Partial<Record<string, RefusalCode>>> = {
 function openMigration(bytes: Uint8Array): Change {
   try {
     const change = openChange(bytes)
-    if (isMigration(change)) return change
+    if (isMigration(change) || isSeed(change)) return change
   } catch (cause) {
     if (!(cause instanceof CoreError)) throw cause
   }

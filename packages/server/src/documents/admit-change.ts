@@ -24,7 +24,7 @@ import { type Rights, roleToRecover } from '../permissions/rights.ts'
 import type { DocumentType } from '../types.ts'
 import type { Arrivals } from './arrivals.ts'
 import type { Arrived } from './attributes.ts'
-import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
+import { bindAuthor, checkAuthor, checkMigration, checkSeed } from './author.ts'
 import type { Hooks } from './hooks.ts'
 import type { BatchChecks } from './late-refusal.ts'
 import { recover } from './recovery.ts'
@@ -46,6 +46,7 @@ export interface Rules {
   readonly rights: Rights
   readonly hooks: Hooks
   readonly full: SessionRefusal | undefined
+  readonly isOnlySeed?: boolean | undefined
 }
 
 /** The header of an applied change, or the dots recovered from a snapshot. */
@@ -89,6 +90,7 @@ export function admit(
       return undefined
     }
     checkMigration(change, doc)
+    if (rules.isOnlySeed) checkSeed(change, doc)
     // Checked after the duplicate test, so that a previously admitted change is never refused.
     checkNew(doc, change, rules)
     const key = { tenant: rules.principal.tenant, id: rules.document }
@@ -113,11 +115,11 @@ function checkNew(doc: Doc, change: Change, rules: ChangeRules): void {
   checkFields(doc, change, rules)
 }
 
-function checkPermission(change: Change, { principal, rights }: Rules): void {
+function checkPermission(change: Change, { principal, rights, isOnlySeed }: Rules): void {
   const permission = rights.of(principal)
   if (isUnlimited(permission)) return
-  // Even an empty migration takes its name, and so keeps the real one from running.
-  if (isMigration(change)) refuse(denial(permission, 'writer'))
+  // Even an empty migration or seed keeps the real one from running.
+  if (isMigration(change) || isOnlySeed) refuse(denial(permission, 'writer'))
   const fields = changedFields(change).map(({ name }) => name)
   refuse(writeDenial(permission, fields))
 }

@@ -5,6 +5,7 @@ import {
   isMigration,
   isReservedActor,
   isSeed,
+  isSeedActor,
   isSnapshot,
   openChange,
   replicaOf,
@@ -42,6 +43,11 @@ export function bindAuthor({ header: { actor } }: Change, { subject }: Principal
 /** Rejects a migration that has already run with a different result, since applying both would duplicate data. */
 export function checkMigration({ header: { actor } }: Change, doc: Doc): void {
   if (hasRivalMigration(doc, [actor])) throw new SessionRefusal('forked', 'the document has already been migrated')
+}
+
+export function checkSeed({ header: { actor } }: Change, doc: Doc): void {
+  if (isSeedActor(actor) && [...doc.version().entries()].some(([other]) => isSeedActor(other)))
+    throw new SessionRefusal('forked', 'the document already has a seed')
 }
 
 /** Records the authors of the given log entries. */

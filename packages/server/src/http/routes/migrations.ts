@@ -28,7 +28,7 @@ export function addMigrationRoute(to: Endpoints): void {
     path: '/v1/docs/{docID}/migrations',
     operationId: 'migrateDocument',
     summary: 'Migrate a document to a new schema, once',
-    description: 'Clients do this automatically for documents that they open with migrations.',
+    description: 'Clients do this automatically. They also send their seed here if the document has none.',
     query: noQuery,
     body: migration,
     bodyBytesMax,
