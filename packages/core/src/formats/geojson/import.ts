@@ -9,6 +9,7 @@ import { matchFeatures, withIdsRestored } from './match.ts'
 import { MEMBER, membersOf, readMembers, writeMembers } from './members.ts'
 import { ranksFor } from './ranks.ts'
 import type { Row } from './row.ts'
+import { requireRelated } from './row-numbers.ts'
 import { contentOf, createFeature, deleteFeature, restoreFeature } from './stored-feature.ts'
 import { realColumns, realMarkers } from './text/reals.ts'
 import type { Feature, FeatureCollection, ImportOptions, Properties } from './types.ts'
@@ -36,6 +37,11 @@ export function planImport(index: FeatureIndex, value: unknown, options: ImportO
   const isIdColumn = matchBy === 'id' && wanted.some((feature, i) => feature !== filed[i])
   const { origins, removed } = matchFeatures(rows, wanted, isIdColumn ? undefined : matchBy, isComplete)
   const matches = origins.map((origin) => origin && rows[origin.from])
+  if (!isComplete && matchBy === undefined)
+    requireRelated(
+      wanted,
+      matches.map((row) => row?.feature),
+    )
   const keepsOrder = !isComplete || origins.every((origin, i) => origin && origin.from > (origins[i - 1]?.from ?? -1))
   const ranks = ranksFor(
     matches.map((row) => (keepsOrder ? undefined : row?.rank)),
