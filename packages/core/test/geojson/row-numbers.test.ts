@@ -6,7 +6,12 @@ import { point, Surveyor } from './support.ts'
 const file = (y: number, properties: (i: number) => Properties, idOf = (i: number): number | string => i + 1) =>
   ({
     type: 'FeatureCollection',
-    features: [0, 1, 2].map((i) => ({ type: 'Feature', id: idOf(i), geometry: point(i, y), properties: properties(i) })),
+    features: [0, 1, 2].map((i) => ({
+      type: 'Feature',
+      id: idOf(i),
+      geometry: point(i, y),
+      properties: properties(i),
+    })),
   }) as FeatureCollection
 
 const north = (i: number) => ({ kind: 'tree', fid: i + 1, name: `north ${i}` })
