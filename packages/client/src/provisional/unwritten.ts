@@ -49,9 +49,15 @@ export function repeatUnwritten<S extends FieldSpecs>(
   const drafts = repeatEdits(copy, history, [...written, ...edits], draft)
   const isTheirs = ({ last, timeMicros }: LocalChange, i: number) =>
     theirs[i]?.last === last && theirs[i].timeMicros === timeMicros
-  if (!drafts.changes.filter(({ order }) => order < 0).every(isTheirs)) return undefined
+  const again = drafts.changes.filter(({ order }) => order < 0)
+  if (!again.every(isTheirs)) return undefined
   const mine = drafts.changes.filter(({ order }) => order >= 0)
-  const repeated = repeatEdits(copy, [...start, ...bytesOf(drafts.changes)], mine, target)
+  // The other tab's later edits have the same ids as the drafts, which would pass for stored. They merge afterwards.
+  const hasSameIds = mine.some(({ actor, first }) => target.known(actor) >= first)
+  const isKept = (change: LocalChange) => removed.includes(change) || target.known(change.actor) >= change.last
+  if (hasSameIds && !pending.every(isKept)) return undefined
+  const base = hasSameIds ? copy.load([...start, ...bytesOf(again)], target.actor) : target
+  const repeated = repeatEdits(copy, [...start, ...bytesOf(drafts.changes)], mine, base)
   const ids = new Set(edits.map(editIdOf))
   return repeated.stashed.length > 0
     ? undefined
