@@ -65,3 +65,16 @@ test('the field is read-only without permission, and stays so if the application
   area.readOnly = true
   expect(states()).toEqual([true, true])
 })
+
+test('a text that is pasted over its earlier version replaces only the words that differ', () => {
+  const first = bound('cy')
+  first.type('Pay 100 euros')
+  const [ann, ben] = ['Pay 300 euros', 'Pay 150 euros'].map((pasted) => {
+    const { doc, area, press } = bound(`by-${pasted[4]}`, first.doc.snapshot())
+    area.select()
+    press('insertFromPaste', pasted)
+    return doc
+  })
+  ann?.apply(ben!.snapshot())
+  expect(ann?.toJSON().notes).toMatch(/^Pay (300 150|150 300) euros$/)
+})

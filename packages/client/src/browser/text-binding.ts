@@ -119,12 +119,14 @@ export function bindText<S extends FieldSpecs>(
     listen(element.ownerDocument, 'selectionchange', selected),
     listen(element, 'input', () => write()),
     listen(element, 'compositionstart', () => {
+      field.willType()
       missed = []
       composed = text()
     }),
     listen(element, 'compositionend', commit),
     listen(element, 'beforeinput', (event) => {
-      field.willType()
+      // During a composition, the selection refers to characters that are not in the text.
+      if (!missed) field.willType()
       const [, step] = (event as InputEvent).inputType.split('history')
       if (!step) return
       // Use the document's undo history: the field's native one does not know about remote edits.

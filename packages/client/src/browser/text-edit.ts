@@ -46,11 +46,17 @@ export function applied(text: string, { at, removed, inserted }: Edit): string {
   return text.slice(0, at) + inserted + text.slice(at + removed)
 }
 
-/** Extends an edit of `text` to a range, if it lies within that range. */
+/** Extends an edit of `text` to the whole words that it changes, as far as they lie within a range. */
 export function widened(edit: Edit, text: string, [from = 0, to = 0]: readonly number[]): Edit {
-  const end = edit.at + edit.removed
-  if (edit.at < from || end > to) return edit
-  return { at: from, removed: to - from, inserted: text.slice(from, edit.at) + edit.inserted + text.slice(end, to) }
+  const after = applied(text, edit)
+  const growth = after.length - text.length
+  const isWord = (chars: string, at: number): boolean => /\S/.test(chars.charAt(at))
+  let { at } = edit
+  let end = at + edit.removed
+  if (at < from || end > to) return edit
+  if (isWord(text, end - 1) || isWord(after, end + growth - 1)) while (end < to && isWord(text, end)) end += 1
+  if (isWord(text, at) || isWord(after, at)) while (at > from && isWord(text, at - 1)) at -= 1
+  return { at, removed: end - at, inserted: after.slice(at, end + growth) }
 }
 
 /** Maps a position through an edit. A position inside the removed range moves to its start. */

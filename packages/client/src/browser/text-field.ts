@@ -12,7 +12,7 @@ export interface Field {
   readonly selection: readonly number[] | undefined
   /** Displays `text` and optionally sets the selection. */
   show(text: string, selection?: readonly number[]): void
-  /** Call before input, so that `typed` replaces the whole selection even if the input repeats a part of it. */
+  /** Call before input, so that `typed` replaces selected words even if the input repeats a part of them. */
   willType(): void
   /** Returns the user's input since the last `show` or `typed` call, as an edit of the text. */
   typed(): Edit | undefined
