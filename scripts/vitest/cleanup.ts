@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach } from 'vitest'
+import { afterEach, beforeEach } from 'vitest'
 
 /**
  * The test files of a worker share the modules that they import. Such a module is evaluated for the first of them only,
@@ -16,7 +16,7 @@ export function cleanUpAfterEach(cleanup: () => unknown): void {
 
 const directories: string[] = []
 
-/** Creates a directory that is removed after the current test, once the cleanups have stopped whatever uses it. */
+/** Creates a directory that is removed after the current test, once its hooks have stopped whatever uses it. */
 export function directoryForTest(): string {
   const directory = mkdtempSync(join(tmpdir(), 'joinery-'))
   directories.push(directory)
@@ -27,6 +27,11 @@ export function directoryForTest(): string {
 export function registerCleanups(): void {
   afterEach(async () => {
     for (const cleanup of cleanups) await cleanup()
-    for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true })
   })
+  // These hooks run after `afterEach`, and the one that was registered first runs last.
+  beforeEach(({ onTestFinished }) =>
+    onTestFinished(() => {
+      for (const directory of directories.splice(0)) rmSync(directory, { recursive: true, force: true })
+    }),
+  )
 }
