@@ -33,7 +33,10 @@ function checkRefusals({ backEnd, features, ledger }: World): void {
       throw new Violation('refused', `${refusals}`)
   }
   requireReason(backEnd.refusals(), ['compaction', 'restore', 'damage', 'recreation', 'migration'])
-  requireReason([...ledger.refusals], ['guarded', 'revocation', 'restore', 'damage', 'recreation', 'webrtc'])
+  requireReason(
+    [...ledger.refusals],
+    ['guarded', 'revocation', 'restore', 'damage', 'recreation', 'webrtc', 'migration'],
+  )
 }
 
 function checkMigration({ hasMigration, features }: World, { doc }: Page): void {

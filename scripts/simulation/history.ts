@@ -30,6 +30,8 @@ export const SHARES = {
   /** Devices remove or rewrite seeded content before they have reached the server. */
   removalBeforeSync: 70,
   migration: 15,
+  /** People edit fields that the migration replaces, also in tabs of the old release. */
+  migrated: 70,
   tabs: 40,
   encryption: 7,
   webrtc: 25,
@@ -76,6 +78,7 @@ export type Features = ReadonlySet<Feature>
 export const PREREQUISITES: Readonly<Partial<Record<Feature, readonly Feature[]>>> = {
   endedTickets: ['webrtc'],
   changedSeed: ['seed'],
+  migrated: ['migration'],
   removalBeforeSync: ['seed', 'removal'],
   purges: ['removal'],
   earlyBackup: ['restore'],

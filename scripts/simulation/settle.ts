@@ -26,6 +26,7 @@ export async function settle(world: World): Promise<Page> {
   await world.heal()
   await dismissFormerDevices(world)
   if (features.has('revocation')) for (const user of world.users) await operator.admit(user)
+  for (const page of world.pages) if (isOfOldRelease(world, page)) await world.reload(page)
   const witness = await world.open(world.owner)
   world.pages.push(witness)
   // Unsent edits wait for their user to return.
@@ -46,6 +47,8 @@ async function dismissFormerDevices(world: World): Promise<void> {
   for (const page of former) page.crash()
   world.pages = world.currentPages
 }
+
+const isOfOldRelease = ({ hasMigration }: World, { options }: Page) => hasMigration && !options.schema.migrations
 
 const refusalOf = ({ doc }: Page) => (doc.status.lastError?.cause as { code?: string } | undefined)?.code
 

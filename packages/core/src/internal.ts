@@ -1,7 +1,7 @@
 /** Internal exports for the other Joinery packages. This entry point is not published. */
 
 export { type Budget, spend, spendOnJson, withBudget } from './budget.ts'
-export { migrationReplica, RESTORE_AUTHOR, SEED_REPLICA, SUCCESSOR_MARK } from './causality/reserved-actors.ts'
+export { migrationReplica, RESTORE_AUTHOR, SEED_REPLICA, SUCCESSOR_MARK, unnamed } from './causality/reserved-actors.ts'
 export { canonicalJson } from './codec/canonical-json.ts'
 export { checksum32 } from './codec/checksum.ts'
 export { type Difference, difference, isSameJson } from './codec/difference.ts'
@@ -14,6 +14,10 @@ export { truncate } from './codec/truncate.ts'
 export { isWellFormed } from './codec/utf8.ts'
 export { canonicalText } from './codec/value-key.ts'
 export { insertTyped } from './containers/text.ts'
+export { storedParts, type Unsent } from './conversion/batches.ts'
+export { closingReplica, closureBy } from './conversion/closed-fields.ts'
+export { ANY_LEVEL, atLevel, levelOf, schemaLevel, withLevel } from './conversion/levels.ts'
+export { isOutdated } from './conversion/outdated.ts'
 export {
   BareDoc,
   diffOf,
@@ -35,8 +39,10 @@ export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/
 export { replaceMember, withTextWriter } from './document/json/write.ts'
 export { latestMicrosOf } from './document/latest-time.ts'
 export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
-export { hasAuthor, hasMigration, incarnationSuffix } from './document/migration-marks.ts'
+export { hasAuthor, hasMigration, incarnationSuffix, joinSuffixes } from './document/migration-marks.ts'
 export {
+  type ConversionHost,
+  type Converter,
   type MigrationFailure,
   type MigrationPlan,
   type MigrationRun,

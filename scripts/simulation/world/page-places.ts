@@ -1,12 +1,13 @@
 /** How a page reads and edits marks in each type. */
 import { keysFor, offsetOf, type Place, sentenceOf, wordsOf } from '../oracle/place.ts'
 import type { Tally } from '../oracle/tally.ts'
-import type { Card, Root } from './schema.ts'
+import type { Card, Root, SecondRoot } from './schema.ts'
 
 type Path = Place['path']
 
 export function placesOf(root: Root, tally: Tally): Place[] {
   const { json, set, register, richText } = root
+  const { migrated = root.outdated } = root as Partial<SecondRoot>
   const elements = [...set].sort()
   return [
     textPlace(['text'], root.text),
@@ -14,6 +15,9 @@ export function placesOf(root: Root, tally: Tally): Place[] {
     { ...typedPlace(['richText'], richText), rewrite: (marks) => richText.set(paragraphOf(sentenceOf(marks))) },
     listPlace(['list'], root.list),
     counterPlace(['counter'], root.counter, tally),
+    textPlace(['migrated', 'text'], migrated.text),
+    listPlace(['migrated', 'list'], migrated.list),
+    counterPlace(['migrated', 'counter'], migrated.counter, tally),
     { path: ['register'], kind: 'register', marks: register.values, insert: (_, mark) => register.set(mark) },
     { path: ['files'], kind: 'collection', marks: root.files.map(({ name }) => name) },
     {

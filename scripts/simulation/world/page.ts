@@ -200,9 +200,10 @@ export class Page {
   }
 
   #noteStatus(): void {
-    const { durable, pending, refused, connection, lastError } = this.doc.status
+    const { durable, pending, refused, connection, lastError, needsReload } = this.doc.status
     const isAhead = /the server has lost changes/.test(lastError?.message ?? '')
-    if (refused > 0) this.#noteRefused()
+    // Edits that wait for a reload are excused only if they are discarded.
+    if (refused > 0 && !needsReload) this.#noteRefused()
     this.wasLive ||= connection === 'live'
     if (connection === 'live' && !this.options.features.has('namedUsers')) this.#session = this.device.session
     for (const edit of this.device.isFormer ? [] : this.edits) {

@@ -9,6 +9,8 @@ export const [ORIGIN, TENANT, DOCUMENT] = ['http://localhost', 'acme', 'board']
 export const KEY = { tenant: TENANT, id: DOCUMENT }
 export const MIGRATED = 'migrated once'
 
+const replaceable = () => core.struct({ text: core.text(), list: core.list<string>(), counter: core.pnCounter() })
+
 export function createSchema() {
   const card = core.struct({
     name: core.lww<string>(),
@@ -32,6 +34,8 @@ export function createSchema() {
     guarded: core.text(),
     files: core.list<FileValue>(),
     migration: core.text(),
+    /** The second release has `migrated` instead. */
+    outdated: replaceable(),
   }
   return core.defineSchema(fields)
 }
@@ -73,6 +77,15 @@ export function seedOf(schema: Schema, features: Features, version: 'first' | 'l
   })
 }
 
-export function addMigration(schema: Schema): void {
-  core.defineMigration({ name: 'note', from: schema, to: schema }, (root) => root.migration.append(MIGRATED))
+export type SecondRoot = Root & { readonly migrated: Root['outdated'] }
+
+export function secondRelease(from: Schema): Schema {
+  const to = core.defineSchema({ ...from.fields, migrated: replaceable() })
+  core.defineMigration({ name: 'note', from, to }, ({ migration, migrated }, { outdated }) => {
+    migration.append(MIGRATED)
+    migrated.text.append(outdated.text.toString())
+    migrated.list.push(...outdated.list)
+    migrated.counter.increment(outdated.counter.value)
+  })
+  return to
 }

@@ -12,7 +12,7 @@ import { Device } from './device.ts'
 import { Operator } from './operator.ts'
 import { Page } from './page.ts'
 import { placesOf } from './page-places.ts'
-import { addMigration, createSchema, DOCUMENT, type Root, seedOf } from './schema.ts'
+import { createSchema, DOCUMENT, type Root, secondRelease, seedOf } from './schema.ts'
 import { Server } from './server.ts'
 import { Team } from './team.ts'
 
@@ -94,9 +94,8 @@ export class World {
 
   open(device: Device, sessionStorage = new WebStorage()): Promise<Page> {
     const { features, network, ledger } = this
-    const schema = createSchema()
+    const schema = this.hasMigration ? secondRelease(createSchema()) : createSchema()
     const version = features.has('changedSeed') && device !== this.owner && device.name !== 'ben' ? 'later' : 'first'
-    if (this.hasMigration) addMigration(schema)
     const opening = features.has('seed') ? { seed: seedOf(schema, features, version) } : {}
     return Page.open({ schema, device, sessionStorage, features, network, ledger, id: DOCUMENT, opening })
   }

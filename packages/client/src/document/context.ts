@@ -1,7 +1,7 @@
 /** State shared by all documents of a client, and the options for creating a replica. */
 
 import type { ActorId, FieldSpecs } from '@joinery/core'
-import type { BareDoc } from '@joinery/core/internal'
+import type { BareDoc, Unsent } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers } from '@joinery/sync'
@@ -15,13 +15,17 @@ import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
 import type { CopyOptions } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
+import type { StashedEdit } from '../local/records.ts'
 import type { DocReplica, OpenStorage, Shelf, Tabs, WriteAhead } from '../local/storage-provider.ts'
 
 /** Translates between a document and what the server or the device stores of it. */
 export interface ContentCipher {
   history(read: (query: HistoryQuery) => Promise<HistoryPage>, query: HistoryQuery): Promise<HistoryPage>
   snapshot(stored: Uint8Array): Promise<Uint8Array>
-  migration(plain: Uint8Array): Promise<Uint8Array>
+  /** @param isHeld whether the migration was computed without the unsent edits, which the server refuses. */
+  migration(plain: Uint8Array, isHeld?: true): Promise<Uint8Array>
+  unsent(): Promise<Unsent>
+  seal(edit: StashedEdit): StashedEdit
   shelf(plain: Shelf): Shelf
   /** Returns the open document in the form that the server stores. */
   stored(): StoredForm
@@ -108,6 +112,8 @@ export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
    * they need before the caller has read it.
    */
   readonly firstRead?: Promise<void>
+  /** Called when edits are refused as outdated. Resolves to whether they should be sent again. */
+  readonly convert?: () => Promise<boolean> | undefined
   /** Keeps edits on the device while it returns false. */
   readonly maySend?: () => boolean
   /** The document's type name on the server. */

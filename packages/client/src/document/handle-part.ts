@@ -19,6 +19,8 @@ export interface HandlePart extends Partial<Pick<Events, 'onPeers' | 'onEvent'>>
   open?(): void
   /** Called once a replica has loaded. `ready` waits for the result. */
   load?(): Promise<void>
+  /** See `ReplicaOptions.convert`. */
+  convert?(): Promise<boolean> | undefined
   /** Wraps the making of a change. */
   change?(run: () => boolean, options: EditOptions): boolean
   /** Wraps the call of the application's listeners. */

@@ -93,6 +93,12 @@ export class Persistence<S extends FieldSpecs> {
     this.copy.retryNow()
   }
 
+  /** Returns the stored log, once the replica has everything in it. */
+  async readParts(): Promise<readonly Uint8Array[]> {
+    await this.log.write()
+    return (await loadReplica(this.#storage, this.options)).parts
+  }
+
   get #mustMerge(): boolean {
     return this.leftBehind === 'found' || this.leftBehind === 'due'
   }

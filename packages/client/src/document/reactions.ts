@@ -143,6 +143,9 @@ export class Reactions<S extends FieldSpecs> {
       case 'retime':
         this.#retime(state).catch(ask)
         break
+      case 'convert':
+        this.#convert(state, refusal).catch(ask)
+        break
       case 'begin-again':
         void this.#beginAgain(state, refusal)
         break
@@ -197,6 +200,13 @@ export class Reactions<S extends FieldSpecs> {
   async #adopt(incarnation: string): Promise<boolean> {
     const { copy, subscription } = this.#parts
     return subscription.replace(adoptedState(copy, incarnation))
+  }
+
+  async #convert(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
+    const isConverted = await this.#options.convert?.()
+    if (!this.#isCurrent(state)) return
+    if (isConverted) this.#tryLater(state)
+    else this.#ask(state, refusal)
   }
 
   async #retime(state: ReplicaState<S>): Promise<unknown> {

@@ -1,7 +1,7 @@
 /** A local replica of a document: loaded from storage, edited locally, and subscribed to on the server. */
 
 import type { ChangeNote, FieldSpecs, Seed } from '@joinery/core'
-import type { BareDoc } from '@joinery/core/internal'
+import type { BareDoc, Unsent } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import type { AccessState, SessionRefusal } from '@joinery/sync'
 import { builtIn, hookOf } from '../common/features.ts'
@@ -182,6 +182,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   async durable(): Promise<void> {
     await this.loaded
     await this.#copy.log?.flush()
+  }
+
+  async unsent(): Promise<Unsent> {
+    // The history in memory may have been compacted.
+    const history = (await this.#persistence?.readParts()) ?? []
+    const outgoing = [...this.#copy.own]
+    return { history, edits: outgoing.map(({ bytes }) => bytes), outgoing }
   }
 
   get refused(): readonly StashedEdit[] {

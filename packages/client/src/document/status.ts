@@ -31,6 +31,7 @@ export class StatusReader<S extends FieldSpecs> {
       durable: replica.undurable,
       lastError: loadError ?? migrator?.error ?? this.refusalError(replica) ?? migrator?.failure,
       ...(migrator && { needsMigration: migrator.isBehind }),
+      ...(replica.refusal?.code === 'outdated' && !replica.refusal.cause && { needsReload: true }),
       refused: replica.refusedCount,
     }
   }

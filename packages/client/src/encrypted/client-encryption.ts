@@ -148,7 +148,9 @@ export class ClientEncryption {
 
   #cipherOf(id: string): ContentCipher {
     return {
-      migration: async (change) => (await loadOnline()).carrierMigration(this.replicaOf(id).bridge, change),
+      migration: async (...made) => (await loadOnline()).carrierMigration(this.replicaOf(id).bridge, ...made),
+      unsent: async () => (await loadOnline()).unsentContent(this.replicaOf(id).bridge),
+      seal: (edit) => this.replicaOf(id).bridge.refusals.seal(edit),
       history: async (read, query) =>
         this.#isShownPlain(id) ? read(query) : (await loadOnline()).decryptHistory(this.replicaOf(id), read, query),
       snapshot: async (bytes) =>

@@ -1,5 +1,5 @@
 /** The code that opening and editing a document do not need, as one module that is fetched once a client is online. */
-import { carrierMigration } from './document/migrate.ts'
+import { carrierMigration, unsentContent } from './document/migrate.ts'
 import { Pruner } from './document/pruner.ts'
 import { decryptHistory, decryptVersion } from './history/read-history.ts'
 import { lookUp } from './identity/contacts.ts'
@@ -26,4 +26,5 @@ export {
   requestApproval,
   Sharing,
   signOut,
+  unsentContent,
 }

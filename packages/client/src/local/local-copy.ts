@@ -12,7 +12,17 @@ import {
   type Seed,
   type TypeTable,
 } from '@joinery/core'
-import { BareDoc, hasUnknownTypes, needsRepair, resumeDoc, showsOnlySeed } from '@joinery/core/internal'
+import {
+  ANY_LEVEL,
+  atLevel,
+  BareDoc,
+  hasUnknownTypes,
+  levelOf,
+  needsRepair,
+  resumeDoc,
+  schemaLevel,
+  showsOnlySeed,
+} from '@joinery/core/internal'
 import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
@@ -124,10 +134,12 @@ export class LocalCopy<S extends FieldSpecs> {
     this.#options.onStatus()
   }
 
+  /** @param id an actor to continue, unless another release of the application has used it. */
   drawActor(id?: Actor['id']): Actor {
-    const { nodeId, clock, randomBytes } = this.#options.context
-    const actor = drawActor(nodeId, clock.nowMs, randomBytes)
-    return id === undefined ? actor : { ...actor, id }
+    const { context, schema, schemaless } = this.#options
+    const actor = drawActor(context.nodeId, context.clock.nowMs, context.randomBytes)
+    const level = schemaless ? ANY_LEVEL : schemaLevel(schema)
+    return { ...actor, id: id && (schemaless || levelOf(id) === level) ? id : atLevel(actor.id, level) }
   }
 
   get schema(): Schema<S> {

@@ -1,6 +1,6 @@
 /** The interfaces that a platform implements to store documents and, in browsers, to coordinate tabs. */
 import type { ChangeNote, FieldSpecs, JsonValue, Seed } from '@joinery/core'
-import type { BareDoc } from '@joinery/core/internal'
+import type { BareDoc, Unsent } from '@joinery/core/internal'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { StashedEdit } from './records.ts'
 import type { ReplicaState } from './replica-state.ts'
@@ -146,6 +146,8 @@ export interface DocReplica<S extends FieldSpecs> {
   requireWritable(): void
   saved(): Promise<void>
   durable(): Promise<void>
+  /** Returns the stored history and the unsent changes, with those of other tabs. */
+  unsent?(): Promise<Unsent>
   /** Resends the refused edit `id`, or all refused edits if `id` is omitted. */
   retry(id?: string): Promise<void>
   discard(which?: Discarded): Promise<void>

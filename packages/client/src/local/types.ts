@@ -34,10 +34,11 @@ export interface RefusedEdit {
   /** Identifies the edit. Stable across restarts. */
   readonly id: string
   /**
-   * Why the edit was refused; `behind` for an edit that was made on top of a refused one, and `purged` for the edits of
-   * a value that somebody has deleted permanently.
+   * Why the edit was refused; `behind` for an edit that was made on top of a refused one, `purged` for the edits of a
+   * value that somebody has deleted permanently, and `unconverted` for edits of an earlier release that a migration
+   * could not convert.
    */
-  readonly code: RefusalCode | 'behind' | 'purged'
+  readonly code: RefusalCode | 'behind' | 'purged' | 'unconverted'
   /** A human-readable explanation of the refusal. */
   readonly message: string
   /** When the edit was made, in milliseconds since 1970, according to this device's clock. */

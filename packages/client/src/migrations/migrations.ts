@@ -1,7 +1,16 @@
 /** Brings an open document up to its migrations and its seed. The code that runs them comes with their definitions. */
 
 import type { Schema, Seed, TypeTable } from '@joinery/core'
-import { type MigrationFailure, type MigrationRun, planOf, typesOfMigrations } from '@joinery/core/internal'
+import {
+  type ConversionHost,
+  type Converter,
+  joinSuffixes,
+  type MigrationFailure,
+  type MigrationRun,
+  planOf,
+  typesOfMigrations,
+  type Unsent,
+} from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import { migrateDocument } from '@joinery/http-client/document-requests'
 import type { ClientFeature } from '../client/parts.ts'
@@ -9,9 +18,6 @@ import { contentCipherOf } from '../document/context.ts'
 import { mayWrite } from '../local/may-write.ts'
 import { connectWaitMs } from '../local/retry.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
-
-/** Maximum migration suffixes in an incarnation id. All but the last are kept only for older releases. */
-const SUFFIXES_MAX = 6
 
 /** By the code of the server's problem, or else by that of the error. */
 const FAILURES: Readonly<Record<string, MigrationFailure>> = {
@@ -30,21 +36,23 @@ export const migrations: ClientFeature = {
     const { id, context } = document
     let state: MigrationRun<ClientError> | undefined
     let planned: Seed | undefined
-    const submit = async (change: Uint8Array): Promise<void> => {
-      const stored = (await contentCipherOf(context, id)?.migration(change)) ?? change
-      await withCredentials(context, (options) => migrateDocument(id, stored, options))
-    }
+    let convert: Converter | undefined
+    const cipher = () => contentCipherOf(context, id)
+    const send = (change: Uint8Array, level?: number): Promise<void> =>
+      withCredentials(context, (options) => migrateDocument(id, change, options, level))
+    const submit = async (change: Uint8Array, isHeld?: true) =>
+      send((await cipher()?.migration(change, isHeld)) ?? change)
     const start = (): void => {
       const { schema, seed, type } = document.replicas.options
       const { migrations = [] } = schema
       planned = seed
       // Only a back end begins a document without its seed, and it cannot write an encrypted one.
-      const seeds = seed && type === 'doc' && !contentCipherOf(context, id) ? [seed] : []
+      const seeds = seed && type === 'doc' && !cipher() ? [seed] : []
       const plans = [...migrations, ...seeds].map(planOf)
       state?.close()
       const { replica } = document
       const onStatus = (): void => document.touch()
-      state = plans[0]?.start(plans, {
+      const host: ConversionHost<ClientError> = {
         replica,
         types: document.options.types ?? typesOfMigrations(migrations),
         mayWrite: () => !replica.access || mayWrite(replica.access),
@@ -54,7 +62,13 @@ export const migrations: ClientFeature = {
         warn: (problem, cause) => console.warn(`Joinery: in document "${id}", ${problem}:`, cause),
         retryLater: (failures, run) => context.host.setTimer(connectWaitMs(context, failures), run),
         onStatus,
-      })
+        lock: () => context.tabs?.lock?.(`convert/${id}`),
+        unsent: () => (cipher() ?? replica).unsent?.() as Promise<Unsent>,
+        send,
+        stash: (edit) => void replica.stash?.([cipher()?.seal(edit) ?? edit]),
+      }
+      state = plans[0]?.start(plans, host)
+      convert = plans[0]?.converter?.(plans, host)
       if (!state) return
       // Deferred, because the caller may be rendering.
       void Promise.resolve().then(onStatus)
@@ -67,6 +81,7 @@ export const migrations: ClientFeature = {
       open() {
         if (!state) start()
       },
+      convert: () => convert?.(),
       onSwitch: start,
       touch: () => (planned === document.replicas.options.seed ? state?.touch() : start()),
       close: () => state?.close(),
@@ -82,6 +97,6 @@ function failureOf(error: unknown): MigrationFailure | undefined {
 /** Returns what a schema's migrations require of a replica: their types, and the mark of a document that needs none. */
 export function migratingOptions({ migrations }: Schema): { types: TypeTable; incarnationSuffix: string } | undefined {
   if (!migrations) return undefined
-  const suffixes = migrations.slice(-SUFFIXES_MAX).map((each) => planOf(each).suffix)
-  return { types: typesOfMigrations(migrations), incarnationSuffix: suffixes.join('') }
+  const incarnationSuffix = joinSuffixes(migrations.map((each) => planOf(each).suffix))
+  return { types: typesOfMigrations(migrations), incarnationSuffix }
 }

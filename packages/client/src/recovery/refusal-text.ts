@@ -7,6 +7,8 @@ const texts: Readonly<Record<string, string>> = {
   unauthenticated: 'Sign in to save your change to *.',
   payload_too_large: 'Your change of * is too large.',
   schema_mismatch: 'This document does not take your change of *.',
+  outdated: 'Reload the page to save your change to *.',
+  unconverted: 'Your change to * was made before an update, and could not be converted.',
   clock_skew: 'Your change to * has the wrong time. Check the clock on this device.',
   missing_dependencies: 'Your change to * is waiting for changes from others.',
   incarnation_mismatch: 'Your change to * was made in an earlier version of this document, which was deleted.',

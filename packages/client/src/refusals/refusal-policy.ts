@@ -10,6 +10,8 @@ export type RefusalAction =
   | 'adopt'
   /** The timestamps are wrong: correct them and resend the edits. */
   | 'retime'
+  /** An earlier release has made the edits: convert them if this one has the migration. */
+  | 'convert'
   /** Resubscribe immediately, to learn the server's incarnation and which changes it is missing. */
   | 'resubscribe'
   /** The connection has reached its document limit: use another connection. */
@@ -43,6 +45,8 @@ export function actionFor<S extends FieldSpecs>(
       // Another client created the document meanwhile. Its incarnation must be learned from the server first.
       if (!isNamed(state)) return attempts === 0 ? 'resubscribe' : 'wait'
       return !state.synced && state.pending.length > 0 ? 'adopt' : 'begin-again'
+    case 'outdated':
+      return 'convert'
     case 'forked':
       return 'begin-again'
     case 'payload_too_large':

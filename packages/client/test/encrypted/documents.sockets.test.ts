@@ -72,6 +72,30 @@ it('migrates an old document once, and a new one never', async () => {
   expect([reopened.toJSON(), reopened.status.needsMigration]).toEqual([{ lines: ['new'] }, false])
 })
 
+it.each(['another device', 'nobody'])('converts the edits of an old release, when %s has migrated', async (who) => {
+  const { ann, ben, anns, bens } = await startShared()
+  await anns.close()
+  const to = defineSchema({ lines: list<string>() })
+  defineMigration({ name: 'lines', from: schema, to }, (root, old) => root.lines.push(...`${old.body}`.split(' ')))
+  // A migration that fails after it has closed the fields.
+  let runs = 0
+  const interrupted = defineSchema(to.fields)
+  defineMigration({ name: 'lines', from: schema, to: interrupted }, () => {
+    runs += 1
+    if (runs > 1) throw new Error('interrupted')
+  })
+  const current = ann.client.open(ID, who === 'nobody' ? interrupted : to)
+  await Promise.allSettled([current.loaded])
+  await current.close()
+  bens.change(({ body }) => body.append(' two'))
+  await until(() => bens.status.needsReload === true)
+  await ben.restart()
+  const reloaded = ben.client.open(ID, to)
+  await expect.poll(() => ann.client.open(ID, schema).root.body.toString()).toBe('one two')
+  await reloaded.saved()
+  expect(reloaded.toJSON().lines).toEqual(['one', 'two'])
+})
+
 it('delivers presence, events and the authors of changes', async () => {
   const { anns, bens } = await startShared()
   const [onEvent, onChange] = [vi.fn(), vi.fn()]

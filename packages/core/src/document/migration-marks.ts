@@ -9,6 +9,9 @@ import type { VersionVector } from '../causality/version-vector.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { encodeUtf8 } from '../codec/utf8.ts'
 
+/** More would not fit into an incarnation id. */
+const SUFFIXES_MAX = 6
+
 /** The part of a document that shows which migrations have run. */
 export interface Versioned {
   /** Identifies one lifetime of the document, from its creation to its deletion. */
@@ -20,6 +23,14 @@ export interface Versioned {
 /** Returns the incarnation suffix (a period and five characters) of documents created with a migration. */
 export function incarnationSuffix(migration: ReplicaId): string {
   return `.${(checksum32(encodeUtf8(migrationName(migration))) >>> 7).toString(36).padStart(5, '0')}`
+}
+
+/** Returns the suffixes of a new document's incarnation. Older releases of an application look for earlier ones. */
+export const joinSuffixes = (suffixes: readonly unknown[]): string => suffixes.slice(-SUFFIXES_MAX).join('')
+
+/** Returns how many migrations a document is known to have begun with. */
+export function countSuffixes(incarnation: string): number {
+  return /^[\w-]{16,}\./.test(incarnation) ? (incarnation.match(/\.[0-9a-z]{5}(?![^.])/g)?.length ?? 0) : 0
 }
 
 /** Whether a document was created by a release that included this migration, and so never used the old schema. */

@@ -3,18 +3,23 @@
  * from applications without migrations.
  */
 import type { JsonValue } from '../codec/json.ts'
+import type { Unsent } from '../conversion/batches.ts'
+import type { Convertible, Unconverted } from '../conversion/convert.ts'
 import type { TypeTable } from '../kernel/container.ts'
 import type { BareDoc } from './bare-doc.ts'
 import type { Versioned } from './migration-marks.ts'
 import type { FieldSpecs } from './schema.ts'
 
-/** A migration, a late seed, or a marker: an empty change that records a skipped migration or retired fields. */
+/** What a step reads of a document. */
+export type StepInput = Pick<BareDoc, 'incarnation' | 'version' | 'find' | 'snapshot'>
+
+/** A migration, a late seed, or a marker: an empty change that records a skipped migration, or what became of fields. */
 export interface Step {
-  /** The migration's name. Absent for a seed or marker. */
-  readonly name?: string
+  /** The name of the migration that waits for this step. */
+  readonly name?: string | undefined
   isDone(doc: Versioned): boolean
   /** @param warn receives errors that a migration throws while converting deleted tree nodes. */
-  change(doc: BareDoc<FieldSpecs, JsonValue>, types: TypeTable, warn: (cause: unknown) => void): Uint8Array
+  change(doc: StepInput, types: TypeTable, warn: (cause: unknown) => void): Uint8Array
 }
 
 /**
@@ -50,6 +55,21 @@ export interface MigrationHost<E> {
   onStatus(): void
 }
 
+export interface ConversionHost<E> extends MigrationHost<E> {
+  /** Keeps other tabs from converting the same edits. Resolves to a function that releases the lock. */
+  lock(): Promise<(() => void) | undefined> | undefined
+  /** Includes what other tabs have stored, and resolves when this one has stored its own changes. */
+  unsent(): Promise<Unsent>
+  /** @param isHeld whether the migration was computed without the unsent edits. */
+  submit(change: Uint8Array, isHeld?: true): Promise<void>
+  /** Submits edits that have been converted to a level. */
+  send(bundle: Uint8Array, level: number): Promise<void>
+  stash(edits: Unconverted): void
+}
+
+/** Makes one attempt. Resolves to whether the edits should be sent again, and to false if the page has to reload. */
+export type Converter = () => Promise<boolean>
+
 export interface MigrationRun<E> {
   /** Whether the document still needs a migration. */
   readonly isBehind: boolean
@@ -75,6 +95,10 @@ export interface MigrationPlan {
    * @param position the index of the migration in the application's list.
    */
   retirements(position: number): readonly Step[]
+  /** Returns the root fields that a migration concerns in a document, by default an empty one. */
+  readonly fields?: (snapshot?: Uint8Array, types?: TypeTable) => readonly string[]
+  readonly convertible?: Convertible
+  converter?<E>(plans: readonly MigrationPlan[], host: ConversionHost<E>): Converter
   /** Runs an open document's outstanding migrations whenever it is online and writable. */
   start<E>(plans: readonly MigrationPlan[], host: MigrationHost<E>): MigrationRun<E>
 }

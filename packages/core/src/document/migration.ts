@@ -3,18 +3,18 @@
  * content-addressed actor, so equal replicas produce the same change. Replicas that differ produce different changes,
  * which would both take effect after a merge, so a host accepts only the first migration of each name.
  */
-import { replicaOf } from '../causality/actor.ts'
+import { type ReplicaId, replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Container, Place, TypeTable } from '../kernel/container.ts'
-import * as $ from '../kernel/members.ts'
+import { converter } from '../conversion/converter.ts'
+import { migratedFields, type Watch } from '../conversion/migrated-fields.ts'
+import type { Container, TypeTable } from '../kernel/container.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
-import type { Spec } from '../kernel/spec.ts'
 import { LwwRegister } from '../types/lww-register.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { readableSnapshot } from './bare-doc.ts'
+import { BareDoc } from './bare-doc.ts'
 import type { Change } from './change.ts'
-import { CONTENT_MICROS, isNamedByContent } from './content-actor.ts'
+import { CONTENT_MICROS, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
 import { emptyMigration, migrationChange, withIdsOf } from './migration-change.ts'
 import { hasAuthor, hasMigration, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
@@ -24,6 +24,7 @@ import { type NoPromise, refusePromise } from './no-promise.ts'
 import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
 import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } from './schema.ts'
 import type { SchemaMigration } from './schema-migration.ts'
+import { typeIn } from './type-in.ts'
 
 /** A conversion of documents from one schema to the next. Create one with `defineMigration`. */
 export interface Migration<S extends FieldSpecs = FieldSpecs> extends SchemaMigration {
@@ -51,11 +52,18 @@ export type MigrationStep<From extends FieldSpecs, To extends FieldSpecs, R = vo
   before: RootFields<From>,
 ) => R & NoPromise<R>
 
+interface RunOptions {
+  readonly known?: TypeTable | undefined
+  readonly author?: ReplicaId
+  readonly watch?: Watch
+  readonly onUnconverted?: ((error: unknown) => void) | undefined
+}
+
 /**
  * Adds a step to the schema `to`, after the migrations of `from`. It runs once on every old document, and must be
  * deterministic: no random ids, no clock. Concurrent writes win over its writes, and concurrently deleted records stay
- * deleted. If a tree has deleted nodes, the step is called a second time to convert them. Throws `CORE_ID_INVALID` if
- * the name is too long.
+ * deleted. The step is also called on copies, to convert deleted tree nodes and the late edits of earlier releases.
+ * Throws `CORE_ID_INVALID` if the name is too long.
  */
 export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, R>(
   { name, from, to }: MigrationSchemas<From, To>,
@@ -69,32 +77,44 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     return present(tag, place) ?? old(tag, place)
   }
 
-  function change(
+  function run(
     snapshot: Uint8Array,
-    known: TypeTable = types,
-    onUnconverted?: (error: unknown) => void,
+    { known = types, author = replica, watch = (root) => root, onUnconverted }: RunOptions,
   ): Uint8Array {
     const written: TypeTable = (tag, place) => {
       return tag === tags.lww && !typeIn(from, tag, place) ? new NewValue(place) : known(tag, place)
     }
-    const before = loadCopy(snapshot, from, replica, known)
+    const before = loadCopy(snapshot, from, author, known)
     const migration = { deleted: new Set<Container>() }
-    const after = loadCopy(snapshot, to, replica, (tag, place) => {
+    const after = loadCopy(snapshot, to, author, (tag, place) => {
       place.site.migration = migration
       return written(tag, place)
     })
     migration.deleted = absentRecords(after)
     const migrate = (root: Fields<To>): void => {
-      refusePromise(step(root, before.doc.root as RootFields<From>))
+      refusePromise(step(watch(root), watch(before.doc.root as RootFields<From>)))
       migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step, onUnconverted)
     }
     return migrationChange(after.doc, migrate)
   }
+  function fields(snapshot?: Uint8Array, known?: TypeTable): string[] {
+    if (snapshot) return migratedFields(from, to, (watch) => run(snapshot, { known, watch }))
+    try {
+      return fields(new BareDoc({ actor: unnamedActor(replica), incarnation: NOWHERE }).snapshot())
+    } catch {
+      // A function that needs content does not show which fields it uses.
+      return Object.keys(from.fields)
+    }
+  }
+  const change: Migration['change'] = (snapshot, known, onUnconverted) => run(snapshot, { known, onUnconverted })
   const isDone = (doc: Versioned): boolean => hasMigration(doc, replica)
   const plan: MigrationPlan = {
     suffix: incarnationSuffix(replica),
-    step: { name, isDone, change: (doc, ...rest) => change(readableSnapshot(doc), ...rest) },
+    step: { name, isDone, change: (doc, ...rest) => change(doc.snapshot(), ...rest) },
     skip: { isDone, change: ({ incarnation }) => emptyMigration(replica, incarnation) },
+    fields,
+    convertible: { replica, from, to, runAs: (author, snapshot, known) => run(snapshot, { known, author }) },
+    converter,
     start: (plans, host) => new Migrator(plans, host),
     retirements: (position) =>
       retirementAuthors(from, to, position).map((author) => ({
@@ -116,18 +136,6 @@ class NewValue extends LwwRegister {
   override set(value: JsonValue, stamp: Stamp = { timeMicros: CONTENT_MICROS }): void {
     super.set(value, stamp)
   }
-}
-
-/** Returns the spec that a schema declares for a container, if any. */
-function typeIn(schema: Spec, tag: number, { parent, step }: Place): Spec | undefined {
-  if (!parent) return schema
-  const around = typeIn(schema, parent[$.tag], parent[$.place])
-  if (!around) return undefined
-  const { fields, inner = [] } = around
-  // JSON fields and untyped maps can hold any type.
-  if (!fields && inner.length !== 1) return around
-  const spec = fields ? fields[step] : inner[0]
-  return spec?.tag === tag ? spec : undefined
 }
 
 /** Whether a change is a genuine migration: its content must match the hash in its actor id. */

@@ -4,6 +4,7 @@
  */
 import { showsOnlySeed } from './bare-doc.ts'
 import type { MigrationFailure, MigrationHost, MigrationPlan, MigrationRun, Step } from './migration-plan.ts'
+import { inputOf, stepsOf } from './migration-steps.ts'
 
 export class Migrator<E> implements MigrationRun<E> {
   error: E | undefined
@@ -141,7 +142,7 @@ export class Migrator<E> implements MigrationRun<E> {
     const { replica, types, invalid } = this.#host
     const warn = (cause: unknown): void => this.#warn(`the migration "${name}" failed for deleted nodes`, cause)
     try {
-      return change(replica.doc, types, warn)
+      return change(inputOf(replica.doc), types, warn)
     } catch (cause) {
       throw invalid(`the migration "${name}" failed: ${cause}`, cause)
     }
@@ -153,17 +154,4 @@ export class Migrator<E> implements MigrationRun<E> {
       this.#wake = resolve
     })
   }
-}
-
-/**
- * Returns the steps to run, in order: the migrations added since the document was created, then their markers.
- * @param isNew whether the document was created on this device, even if its incarnation has no suffix.
- */
-export function stepsOf(plans: readonly MigrationPlan[], incarnation: string, isNew: boolean): Step[] {
-  const first = plans.findLastIndex(({ suffix }) => suffix && incarnation.includes(suffix)) + 1
-  const later = plans.slice(first)
-  return [
-    ...later.map(({ step, skip }) => (isNew ? skip : step)),
-    ...later.flatMap((plan, i) => plan.retirements(first + i)),
-  ]
 }

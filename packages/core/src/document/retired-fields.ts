@@ -12,7 +12,7 @@ import type { Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 
 /** The maximum length of a migration name. */
-const NAME_BYTES_MAX = 110
+export const NAME_BYTES_MAX = 110
 
 interface Retirement {
   /** The index of the migration. A later migration may change the field back to a retired type. */

@@ -1,7 +1,8 @@
 /** Translates the ids that one seed generated. All seeds are written under one placeholder, so their ids collide. */
 import type { ActorId } from '../causality/actor.ts'
-import { SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
+import { isSeedActor, SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
 import { shortName } from '../types/new-ids.ts'
+import type { Origin } from './match.ts'
 
 /** The id of a node, edge, format or container, which ends with the placeholder's short name. Excludes anchors. */
 const GENERATED = /(?<![<>\w])[0-9a-z]+\.33vrtsl1mx/g
@@ -14,10 +15,12 @@ export const ID_MARKS: readonly string[] = ['.33vrtsl1mx', '@joinery:seed~']
 export const isSeeded = (id: string): boolean => /(\.33vrtsl1mx|@joinery:seed~.{16})$/.test(id)
 
 /** Returns a value as JSON without the ids of seeds, for comparing it with content of another seed. */
-export const withoutIds = (value: unknown): string =>
+const withoutIds = (value: unknown): string =>
   JSON.stringify(value ?? null)
     .replace(GENERATED, '')
     .replace(ELEMENT, '')
+
+export const seeds: Origin = { isAuthor: isSeedActor, isMade: isSeeded, withoutIds }
 
 /** Returns each occurrence of an id of a seed in a value. */
 export const idsIn = (value: unknown): string[] =>

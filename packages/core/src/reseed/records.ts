@@ -6,20 +6,13 @@ import { pushTo } from '../lists.ts'
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import { type Graft, type Grafting, isEdited, type Versions } from './grafting.ts'
-import { type Item, match } from './match.ts'
-import { isSeeded } from './names.ts'
-
-const itemOf = (id: string, container: Target | undefined): Item => ({ id, container, value: container?.toJSON() })
-
-function elementsOf(list: Target | undefined): Item[] {
-  const values = list?.toJSON() as readonly JsonValue[]
-  return list?.ids().map((id, i) => ({ id, container: list[$.find](i), value: values[i] })) ?? []
-}
+import { elementsOf, type Item, itemOf, match, nodesOf } from './match.ts'
+import { isSeeded, seeds } from './names.ts'
 
 export function compareLists({ own, edited, stored }: Versions, grafting: Grafting): void {
   const { again, queue } = grafting
   const [items, kept] = [elementsOf(own), new Map(elementsOf(edited).map((item) => [item.id, item]))]
-  const found = match(items, elementsOf(stored), (id) => kept.has(id))
+  const found = match(items, elementsOf(stored), (id) => kept.has(id), seeds)
   grafting.isUnrelated &&= found.size === 0 && stored.ids().some(isSeeded)
   for (const [i, item] of items.entries()) {
     const { id, container, value } = item
@@ -78,19 +71,9 @@ function pairGraphKeys({ own, edited, stored }: Versions, { names }: Grafting): 
   }
   const others = grouped(stored, String)
   for (const [ends, items] of grouped(own, (text) => names.rename(text))) {
-    const found = match(items, others.get(ends) ?? [], (key) => !!edited?.has(key))
+    const found = match(items, others.get(ends) ?? [], (key) => !!edited?.has(key), seeds)
     for (const [a, b] of found) names.pair(idOf(a.id), idOf(b.id))
   }
-}
-
-/** Returns the visible nodes, each before its children. */
-function nodesOf(tree: Tree): TreeNode[] {
-  const [nodes, left] = [[] as TreeNode[], tree[$.shape].root.children.toReversed()]
-  for (let node = left.pop(); node; node = left.pop()) {
-    nodes.push(node)
-    for (const child of node.children.toReversed()) left.push(child)
-  }
-  return nodes
 }
 
 const contentOf = (tree: Tree | undefined, id: string) =>
@@ -101,13 +84,13 @@ export function compareTrees({ own, edited, stored }: Versions<Tree>, grafting: 
   // Nodes with chosen ids are found by these.
   const itemsOf = (tree: Tree): Item[] =>
     nodesOf(tree).flatMap(({ id }) => (isSeeded(id) || !own.has(id) ? itemOf(id, contentOf(tree, id)) : []))
-  for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id))) names.pair(a.id, b.id)
+  for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id), seeds)) names.pair(a.id, b.id)
   // A deleted node is restored instead of copied, or undoing its deletion would show it twice.
   const missing = itemsOf(own).filter(({ id }) => !stored.has(names.rename(id)))
   const deleted = [...stored[$.shape].all()].flatMap(({ id, shows }) =>
     !shows && isSeeded(id) ? itemOf(id, stored[$.childAt](id) as Target | undefined) : [],
   )
-  for (const [a, b] of match(missing, deleted, () => false)) names.pair(a.id, b.id)
+  for (const [a, b] of match(missing, deleted, () => false, seeds)) names.pair(a.id, b.id)
   grafting.isUnrelated &&=
     nodesOf(stored).some(({ id }) => isSeeded(id)) && !nodesOf(own).some(({ id }) => stored.has(names.rename(id)))
   const grafts = new Map<TreeNode | undefined, Graft>()

@@ -8,12 +8,20 @@ export async function deleteDocument(id: string, options: DocumentRequestOptions
   await send({ method: 'DELETE', path: `/docs/${encodeURIComponent(id)}` }, options)
 }
 
-/** Submits a migration. Also succeeds if the server already has it. Throws the same errors as `send`. */
-export async function migrateDocument(id: string, change: Uint8Array, options: DocumentRequestOptions): Promise<void> {
+/**
+ * Submits a migration. Also succeeds if the server already has it. Throws the same errors as `send`.
+ * @param level if given, `change` is a bundle of edits that were converted for this many migrations.
+ */
+export async function migrateDocument(
+  id: string,
+  change: Uint8Array,
+  options: DocumentRequestOptions,
+  level?: number,
+): Promise<void> {
   const path = `/docs/${encodeURIComponent(id)}/migrations`
   // A large migration takes longer to upload and apply, so allow one full timeout per MiB.
   const requestTimeoutMs = Math.min(2 ** 31 - 1, options.requestTimeoutMs * Math.ceil(change.length / 2 ** 20))
-  const body = JSON.stringify({ change: change.toBase64() })
+  const body = JSON.stringify({ change: change.toBase64(), level })
   await send({ method: 'POST', path, body }, { ...options, requestTimeoutMs })
 }
 

@@ -13,6 +13,7 @@ import {
   specOf,
   struct,
 } from '@joinery/core'
+import { ANY_LEVEL, withLevel } from '@joinery/core/internal'
 import { fail } from '../errors.ts'
 import type { Rule } from './rule.ts'
 
@@ -30,7 +31,7 @@ export const leaves: Readonly<Record<Rule['type'], () => Spec>> = {
 
 /** Throws `MQTT_MAP` if two rules give one field different types. */
 export function schemaOf(rules: readonly Rule[]): Schema {
-  return defineSchema({ ...fieldsAt(rules, 0), [TOTALS]: specOf('struct') })
+  return withLevel(defineSchema({ ...fieldsAt(rules, 0), [TOTALS]: specOf('struct') }), ANY_LEVEL)
 }
 
 function fieldsAt(rules: readonly Rule[], depth: number): FieldSpecs {

@@ -1,7 +1,10 @@
-/** Applies migrations that clients submit. A document accepts only the first of each name, and the first seed. */
+/**
+ * Applies the migrations that clients submit, and the edits that they have converted. A document accepts only the first
+ * migration of each name, and the first seed.
+ */
 import { type Change, CoreError, encodeBundle, isMigration, isSeed, openChange } from '@joinery/core'
 import { storedMigration } from '@joinery/core/internal/migration-change'
-import { SessionRefusal } from '@joinery/sync'
+import { SessionRefusal, type Submission } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import { type RefusalCode, refusalOf } from '../refusals.ts'
 import type { SessionDocuments } from '../session-documents.ts'
@@ -20,15 +23,25 @@ export async function migrateDocument(
 ): Promise<boolean> {
   const opened = openMigration(change)
   const { bytes, isSkipped } = isSeed(opened) ? { bytes: change, isSkipped: false } : storedMigration(opened)
+  return (await submitChanges(live, caller, id, { payload: encodeBundle([bytes]), isOnlySeed: true })) && !isSkipped
+}
+
+/** Returns false if the document has a rival of one of the changes. Throws as `migrateDocument` does. */
+export async function submitChanges(
+  live: Pick<SessionDocuments, 'open'>,
+  caller: Caller,
+  id: string,
+  changes: Pick<Submission, 'payload' | 'level' | 'isOnlySeed'>,
+): Promise<boolean> {
   try {
     const wanted = { id, type: 'doc', actor: '', from: { by: 'nothing' } } as const
     const { document } = await live.open(caller, wanted)
     try {
       if (document.incarnation === '') throw new ServerError('NOT_FOUND', 'the document to migrate does not exist')
-      const made = { principal: caller, source: {}, type: 'doc', mayRecover: false, isOnlySeed: true }
-      const { refusal } = await document.submit({ ...made, payload: encodeBundle([bytes]) })
+      const made = { principal: caller, source: {}, type: 'doc', mayRecover: false }
+      const { refusal } = await document.submit({ ...made, ...changes })
       if (refusal !== undefined) throw refusal
-      return !isSkipped
+      return true
     } finally {
       document.release()
     }
@@ -48,6 +61,8 @@ const codes: Readonly<Partial<Record<string, RefusalCode>>> = {
   payload_too_large: 'LIMIT_EXCEEDED',
   deleted: 'GONE',
   incarnation_mismatch: 'PRECONDITION_FAILED',
+  outdated: 'PRECONDITION_FAILED',
+  clock_skew: 'PRECONDITION_FAILED',
   missing_dependencies: 'PRECONDITION_FAILED',
   quota_exceeded: 'QUOTA_EXCEEDED',
   rate_limited: 'RATE_LIMITED',

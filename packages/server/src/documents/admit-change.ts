@@ -18,7 +18,8 @@ import {
   replicaOf,
   specOf,
 } from '@joinery/core'
-import { type Principal, ROOT_FIELD, SessionRefusal } from '@joinery/sync'
+import { closureBy, isOutdated } from '@joinery/core/internal'
+import { type Principal, ROOT_FIELD, SessionRefusal, type Submission } from '@joinery/sync'
 import { denial, isUnlimited, writeDenial } from '../permissions/permission.ts'
 import { type Rights, roleToRecover } from '../permissions/rights.ts'
 import type { DocumentType } from '../types.ts'
@@ -46,7 +47,7 @@ export interface Rules {
   readonly rights: Rights
   readonly hooks: Hooks
   readonly full: SessionRefusal | undefined
-  readonly isOnlySeed?: boolean | undefined
+  readonly submission: Pick<Submission, 'level' | 'isOnlySeed'>
 }
 
 /** The header of an applied change, or the dots recovered from a snapshot. */
@@ -90,7 +91,7 @@ export function admit(
       return undefined
     }
     checkMigration(change, doc)
-    if (rules.isOnlySeed) checkSeed(change, doc)
+    if (rules.submission.isOnlySeed) checkSeed(change, doc)
     // Checked after the duplicate test, so that a previously admitted change is never refused.
     checkNew(doc, change, rules)
     const key = { tenant: rules.principal.tenant, id: rules.document }
@@ -113,15 +114,19 @@ function checkNew(doc: Doc, change: Change, rules: ChangeRules): void {
   checkDependencies(doc, change.header)
   checkTime(doc, change.header, rules)
   checkFields(doc, change, rules)
+  // This comes last, so that a page which has converted the change learns of any other reason.
+  if (isOutdated(doc, change, rules.submission.level))
+    throw new SessionRefusal('outdated', 'a newer release has migrated the document: reload the application')
 }
 
-function checkPermission(change: Change, { principal, rights, isOnlySeed }: Rules): void {
+function checkPermission(change: Change, { principal, rights, submission }: Rules): void {
   const permission = rights.of(principal)
   if (isUnlimited(permission)) return
   // Even an empty migration or seed keeps the real one from running.
-  if (isMigration(change) || isOnlySeed) refuse(denial(permission, 'writer'))
+  if (isMigration(change) || submission.isOnlySeed) refuse(denial(permission, 'writer'))
   const fields = changedFields(change).map(({ name }) => name)
-  refuse(writeDenial(permission, fields))
+  const closed = closureBy(change.header.actor)
+  refuse(writeDenial(permission, closed ? [...fields, ...(closed.fields ?? ['*'])] : fields))
 }
 
 function refuse(reason: string | undefined): void {

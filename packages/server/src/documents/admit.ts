@@ -89,7 +89,7 @@ export function admitAll(
   const nowMs = scheduler.nowMs()
   const time = new Date(nowMs).toISOString()
   const decisions = batches.map(({ submission, changes, judgement }) => {
-    const { principal, source, isOnlySeed } = submission
+    const { principal, source } = submission
     const by = { node: principal.node, time }
     const op = { type: 'change' } as const
     const attributes = changeAttributes(principal, time)
@@ -97,7 +97,7 @@ export function admitAll(
       isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
     const recoveryOf = (arrived: readonly Arrived[]): string =>
       writeEntryAttributes({ ...by, op: { type: 'recovery' }, arrived })
-    const rules = { document, room, principal, type, nowMs, driftMsMax, arrivals, rights, full, hooks, isOnlySeed }
+    const rules = { document, room, principal, type, nowMs, driftMsMax, arrivals, rights, full, hooks, submission }
     return admitBatch(doc, { changes, judgement, rules }, (change, applied) => {
       const isChange = 'actor' in applied
       // A client can also restore a lost document by sending individual changes instead of a snapshot.

@@ -1,6 +1,7 @@
 /** Clients whose edit and undo cross on their way to the server. */
 
 import { defineMigration, defineSchema, json, list, lww, pnCounter, struct, text } from '@joinery/core'
+import { withLevel } from '@joinery/core/internal'
 import { expect, test } from 'vitest'
 import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { startPeople } from '../live/people.ts'
@@ -98,7 +99,8 @@ test('a forwarded write wins over a migration of the copy', async () => {
   await ann.loaded
   ann.change(({ all }) => all.create(0).set(1))
   await ann.saved()
-  const ben = at.client('backend', { nodeId: 'tablet', openSocket: held.openSocket }).open('board', prices)
+  const tablet = at.client('backend', { nodeId: 'tablet', openSocket: held.openSocket })
+  const ben = tablet.open('board', withLevel(prices, 1))
   await ben.loaded
   held.hold()
   ben.change(({ all }) => all.get(0)?.set(5))

@@ -1,7 +1,7 @@
 /** Connects the parts that keep a decrypted document and its carrier in step, and starts and closes them. */
 
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
-import { hasUnknownTypes, needsRepair } from '@joinery/core/internal'
+import { hasUnknownTypes, needsRepair, schemaLevel, withLevel } from '@joinery/core/internal'
 import { hookOf } from '../../common/features.ts'
 import { Listeners } from '../../common/listeners.ts'
 import type { ClientContext, ReplicaOptions } from '../../document/context.ts'
@@ -97,7 +97,7 @@ export class Bridge<S extends FieldSpecs> {
     const carrierOptions: CarrierOptions<CarrierFields> = {
       ...options,
       content: this.unconfirmed,
-      schema: carrierSchema,
+      schema: withLevel(carrierSchema, schemaLevel(options.schema)),
       isOpaque: true,
       isUnread: () => this.inbox.state === 'loading' || this.inbox.state === 'locked',
       firstRead: this.until(() => this.#hasRead),

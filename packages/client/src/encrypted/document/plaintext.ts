@@ -1,12 +1,12 @@
 /** The decrypted document that the application reads and edits. It exists only in memory. */
 import { type ActorId, CoreError, type DocEvent, type FieldSpecs, HybridClock, type Seed } from '@joinery/core'
-import { BareDoc, resumeDoc } from '@joinery/core/internal'
+import { ANY_LEVEL, atLevel, BareDoc, resumeDoc, schemaLevel } from '@joinery/core/internal'
 import type { ReplicaOptions } from '../../document/context.ts'
 import { INCARNATION, type Part } from '../content/parts.ts'
 import { includesPart, type Known, replay } from '../content/replay.ts'
 import type { LastDot } from './actor-record.ts'
 
-export type DocSettings<S extends FieldSpecs> = Pick<ReplicaOptions<S>, 'schema' | 'types' | 'context'>
+export type DocSettings<S extends FieldSpecs> = Pick<ReplicaOptions<S>, 'schema' | 'schemaless' | 'types' | 'context'>
 
 /** Reports the carrier's incarnation, which tells migrations and undo which document this is. */
 class InnerDoc<S extends FieldSpecs> extends BareDoc<S> {
@@ -19,9 +19,9 @@ class InnerDoc<S extends FieldSpecs> extends BareDoc<S> {
 
 /** Loads a document from changes and snapshots in causal order. Throws `CoreError`. */
 export function loadDoc<S extends FieldSpecs>(
-  { schema, types, context }: DocSettings<S>,
+  { schema, schemaless, types, context }: DocSettings<S>,
   steps: readonly { readonly bytes: Uint8Array }[],
-  id: ActorId = context.drawActorId(),
+  id: ActorId = atLevel(context.drawActorId(), schemaless ? ANY_LEVEL : schemaLevel(schema)),
   onCreated?: (doc: InnerDoc<S>) => void,
 ): InnerDoc<S> {
   const actor = { id, clock: new HybridClock(context.clock.nowMs) }

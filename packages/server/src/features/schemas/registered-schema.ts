@@ -5,6 +5,7 @@ import {
   hasMigration,
   incarnationSuffix,
   type JsonObject,
+  joinSuffixes,
   migrationReplica,
   withBudget,
 } from '@joinery/core/internal'
@@ -55,7 +56,7 @@ export class RegisteredSchema {
     const { migrations = [] } = description
     this.description = description
     this.declared = new DeclaredTypes(description)
-    this.incarnationSuffix = migrations.map((name) => incarnationSuffix(migrationReplica(name))).join('')
+    this.incarnationSuffix = joinSuffixes(migrations.map((name) => incarnationSuffix(migrationReplica(name))))
     const initial = Object.entries(plainRecord(undefined, description.types, FOR_CONSTRAINTS))
     const listed = initial.filter(([, value]) => typeof value !== 'object')
     this.listDefaults = Object.assign(Object.create(null), Object.fromEntries(listed))

@@ -2,7 +2,7 @@
 
 import { limits } from '@joinery/core'
 import * as z from 'zod'
-import { migrateDocument } from '../../api/migrate.ts'
+import { migrateDocument, submitChanges } from '../../api/migrate.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { noQuery } from '../schemas/requests.ts'
 
@@ -10,6 +10,9 @@ const migration = z.strictObject({
   change: z
     .base64()
     .meta({ format: 'byte', description: 'The base64-encoded result of `migration.change(snapshot)` in core.' }),
+  level: z.int().positive().optional().meta({
+    description: 'If given, `change` is a bundle of edits that the client has converted for this many migrations.',
+  }),
 })
 
 /** Large enough for the largest change in base64, plus the surrounding JSON. */
@@ -34,8 +37,11 @@ export function addMigrationRoute(to: Endpoints): void {
     bodyBytesMax,
     answers: { 200: { description: 'The document is migrated.', schema: answer } },
     refusals: ['NOT_FOUND', 'GONE', 'TYPE_MISMATCH', 'PRECONDITION_FAILED', 'LIMIT_EXCEEDED'],
-    async handle({ caller, document, body: { change } }) {
-      const accepted = await migrateDocument(to.options.service.live, caller, document, Buffer.from(change, 'base64'))
+    async handle({ caller, document, body: { change, level } }) {
+      const [{ live }, payload] = [to.options.service, Buffer.from(change, 'base64')]
+      const accepted = await (level === undefined
+        ? migrateDocument(live, caller, document, payload)
+        : submitChanges(live, caller, document, { payload, level }))
       return { status: 200, body: { accepted, storeId: to.options.service.storeId } }
     },
   })

@@ -50,6 +50,8 @@ export interface Submission {
   readonly principal: Principal
   /** Whether the client was notified that the host has lost changes, and may therefore restore them. */
   readonly mayRecover: boolean
+  /** The schema level to which the sender has converted the changes. */
+  readonly level?: number | undefined
   /** Whether a seed is refused if the document has another one. */
   readonly isOnlySeed?: boolean
   /** Identifies the sender, so that its changes are not echoed back. */

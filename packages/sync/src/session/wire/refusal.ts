@@ -19,6 +19,8 @@ export type RefusalCode =
   | 'quota_exceeded'
   /** A change touches fields or types that the document does not have, or the document is of another type. */
   | 'schema_mismatch'
+  /** A change writes fields that have been migrated, and its author did not have that migration. */
+  | 'outdated'
   /** The document has a new incarnation, so changes to the earlier one cannot be accepted. */
   | 'incarnation_mismatch'
   /** The document was deleted. */
@@ -48,6 +50,7 @@ export const refusalCodes: ReadonlySet<string> = /* @__PURE__ */ new Set<Refusal
   'payload_too_large',
   'rate_limited',
   'schema_mismatch',
+  'outdated',
   'incarnation_mismatch',
   'deleted',
   'clock_skew',

@@ -1,0 +1,139 @@
+/** Edits that an earlier release of an application makes to a migrated document. */
+import { defineMigration, defineSchema, list, lww, struct, text } from '@joinery/core'
+import { closingReplica } from '@joinery/core/internal'
+import { emptyMigration } from '@joinery/core/internal/migration-change'
+import { beforeEach, expect, it, onTestFinished } from 'vitest'
+import { startServer } from '../../../server/test/live/harness.ts'
+import { handles } from '../../src/document/documents.ts'
+import { type Client, refusalText } from '../../src/index.ts'
+import { newOrigin, type Origin } from './origin.ts'
+import { client, until } from './support.ts'
+
+const first = defineSchema({ title: lww<string>(), rows: list(struct({ done: lww<boolean>() })), notes: lww<string>() })
+const second = defineSchema({ ...first.fields, rows: list(struct({ status: lww<string>() })) })
+defineMigration({ name: 'status', from: first, to: second }, (root, old) => {
+  for (const row of old.rows) root.rows.byId(row.id)?.status.set(row.done.value ? 'won' : 'open')
+})
+const third = defineSchema({ ...second.fields, notes: text() })
+defineMigration({ name: 'notes', from: second, to: third }, (root, old) => {
+  if (old.notes.value === 'bad') throw new Error('bad notes')
+  root.notes.insert(0, old.notes.value ?? '')
+})
+
+let url: string
+let origin: Origin
+
+beforeEach(async () => {
+  url = `http://127.0.0.1:${(await startServer()).server.port}`
+  origin = newOrigin(url)
+  onTestFinished(origin.close)
+})
+
+async function load(from: Client, schema) {
+  const doc = from.open('deals', schema)
+  await doc.loaded
+  return doc
+}
+
+async function begin() {
+  const tab = origin.openTab()
+  const doc = await load(tab, first)
+  doc.change(({ rows }) => rows.create({ done: false }))
+  await doc.saved()
+  return { tab, doc }
+}
+
+const tick = ({ rows }) => rows.at(0).done.set(true)
+const statusOf = (doc) => doc.root.rows.at(0).status.value
+
+it('an old tab saves other fields, is told to reload for migrated ones, and loses nothing', async () => {
+  const { tab, doc } = await begin()
+  const current = await load(client(url, 'ben'), second)
+  doc.change(({ title }) => title.set('Deals'))
+  await doc.saved()
+  doc.change(tick)
+  await expect(doc.saved()).rejects.toThrow('outdated')
+  expect(doc.status).toMatchObject({ needsReload: true, refused: 1 })
+  expect(refusalText(doc.refused.list[0])).toBe('Reload the page to save your change to “rows”.')
+  await tab.close()
+
+  const reloaded = await load(origin.openTab(), second)
+  const refused: number[] = []
+  reloaded.onStatus(() => refused.push(reloaded.status.refused))
+  await reloaded.saved()
+  await expect.poll(() => statusOf(current)).toBe('won')
+  expect(Math.max(0, ...refused)).toBe(0)
+  expect(reloaded.undo.canUndo).toBe(false)
+})
+
+it('two new tabs convert the edits of an old one once, across two migrations', async () => {
+  const { doc } = await begin()
+  const current = await load(client(url, 'ben'), third)
+  for (const notes of ['one', 'one two']) {
+    doc.change((root) => root.notes.set(notes))
+    if (notes === 'one') for (let i = 0; i < 2; i += 1) await load(origin.openTab(), third)
+    await expect.poll(() => `${current.root.notes}`).toBe(notes)
+  }
+  doc.change(tick)
+  await expect.poll(() => statusOf(current)).toBe('won')
+  await until(() => doc.status.pending === 0)
+  expect(`${current.root.notes}`).toBe('one two')
+})
+
+it('a release in between waits for the last one', async () => {
+  const { tab, doc } = await begin()
+  const current = await load(client(url, 'ben'), third)
+  doc.change((root) => {
+    tick(root)
+    root.notes.set('late')
+  })
+  await tab.close()
+  const between = await load(origin.openTab(), second)
+  await until(() => between.status.needsReload === true)
+  await load(origin.openTab(), third)
+  await expect.poll(current.toJSON).toMatchObject({ notes: 'late', rows: [{ status: 'won' }] })
+})
+
+it('an edit that cannot be converted is reported, and holds up no other', async () => {
+  const { tab, doc } = await begin()
+  const current = await load(client(url, 'ben'), third)
+  doc.change(tick)
+  doc.change(({ notes }) => notes.set('bad'))
+  await tab.close()
+  const reloaded = await load(origin.openTab(), third)
+  await expect(reloaded.saved()).rejects.toThrow('bad notes')
+  expect(reloaded.refused.list).toMatchObject([{ code: 'unconverted', patches: [{ path: ['notes'], value: 'bad' }] }])
+  expect(reloaded.status).toMatchObject({ pending: 0, refused: 1 })
+  await expect.poll(() => statusOf(current)).toBe('won')
+})
+
+it('the device with the refused edits finishes a migration that another has only begun', async () => {
+  const { tab, doc } = await begin()
+  const { incarnation } = handles.get(doc).replica.doc
+  const change = emptyMigration(closingReplica({ level: 1, fields: ['rows'] }), incarnation).toBase64()
+  const headers = { 'x-tenant-id': 'acme', 'x-node-id': 'ben', 'content-type': 'application/json' }
+  await fetch(`${url}/v1/docs/deals/migrations`, { method: 'POST', headers, body: JSON.stringify({ change }) })
+  doc.change(tick)
+  await until(() => doc.status.needsReload === true)
+  await tab.close()
+  await (await load(origin.openTab(), second)).saved()
+  expect(statusOf(await load(client(url, 'ben'), second))).toBe('won')
+})
+
+it('a document that the new release has created is closed, too', async () => {
+  const current = await load(client(url, 'ben'), second)
+  current.change(({ rows }) => rows.create({ status: 'open' }))
+  await current.saved()
+  const tab = origin.openTab()
+  const doc = await load(tab, first)
+  doc.change(tick)
+  await expect(doc.saved()).rejects.toThrow('outdated')
+  await tab.close()
+  await (await load(origin.openTab(), second)).saved()
+  await expect.poll(() => statusOf(current)).toBe('won')
+  // By now, the marker has opened the other fields.
+  await load(client(url, 'cat'), second)
+  const other = await load(client(url, 'dan'), first)
+  other.change(({ title }) => title.set('Deals'))
+  await other.saved()
+})

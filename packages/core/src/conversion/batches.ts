@@ -1,0 +1,98 @@
+/** Groups outdated edits, and finds for each group what its author saw. */
+import type { ActorId } from '../causality/actor.ts'
+import { isMigrationActor, isReservedActor } from '../causality/reserved-actors.ts'
+import { readBundle } from '../document/bundle.ts'
+import { type Change, type ChangeHeader, isChange, lastOf, openChange } from '../document/change.ts'
+import { isSnapshot, openSnapshot } from '../document/snapshot.ts'
+import { levelOf } from './levels.ts'
+
+/** What a device has of a document. */
+export interface Unsent {
+  /** Snapshots, bundles and changes, in an order in which they apply. May include the edits. */
+  readonly history: readonly Uint8Array[]
+  /** The changes that the server has not stored, oldest first. */
+  readonly edits: readonly Uint8Array[]
+  /** The changes that carry the edits to the server. They differ only in an encrypted document. */
+  readonly outgoing: readonly Outgoing[]
+}
+
+export interface Outgoing {
+  readonly actor: ActorId
+  readonly last: number
+  readonly bytes: Uint8Array
+}
+
+/** Consecutive edits of one level. */
+export interface Batch {
+  /** The document before the edits. */
+  readonly base: readonly Uint8Array[]
+  readonly edits: readonly Change[]
+  readonly level: number
+}
+
+const CONVERTED = 'joinery:converted:'
+
+const nameOf = (header: ChangeHeader): string => `${lastOf(header)}@${header.actor}`
+
+/** Returns the `author` of the change that converts the unsent edits up to this one. */
+export const convertingUpTo = ({ header }: Change): string => CONVERTED + nameOf(header)
+
+/** Returns the history without the edits, as single changes and snapshots. */
+export function storedParts({ history, edits }: Pick<Unsent, 'history' | 'edits'>): Uint8Array[] {
+  const names = new Set(edits.map((bytes) => nameOf(openChange(bytes).header)))
+  return history
+    .flatMap((part) => (isSnapshot(part) || isChange(part) ? part : readBundle(part)))
+    .filter((part) => isSnapshot(part) || !names.has(nameOf(openChange(part).header)))
+}
+
+/** Returns the batches that are below `level`. An edit is put before every migration that it does not depend on. */
+export function outdatedBatches(unsent: Unsent, level: number): Batch[] {
+  const stored = storedParts(unsent)
+  const edits = unsent.edits.map((bytes) => openChange(bytes))
+  const levels = levelsOf(edits, stored)
+  const [parts, batches] = [[] as Uint8Array[], [] as Batch[]]
+  const known = new Map<ActorId, number>()
+  const note = (actor: ActorId, last: number): unknown => known.set(actor, Math.max(last, known.get(actor) ?? 0))
+  const isReady = ({ actor, first, deps }: ChangeHeader): boolean =>
+    [{ actor, counter: first - 1 }, ...deps].every(({ actor, counter }) => counter <= (known.get(actor) ?? 0))
+  let next = 0
+  const takeReady = (): void => {
+    let open: (Batch & { readonly edits: Change[] }) | undefined
+    for (let edit = edits[next]; edit && isReady(edit.header); edit = edits[next]) {
+      const own = levels[next] as number
+      if (own >= level) open = undefined
+      else if (open?.level === own) open.edits.push(edit)
+      else {
+        open = { base: [...parts], edits: [edit], level: own }
+        batches.push(open)
+      }
+      parts.push(edit.bytes)
+      note(edit.header.actor, lastOf(edit.header))
+      next += 1
+    }
+  }
+  for (const part of stored) {
+    const header = isSnapshot(part) ? undefined : openChange(part).header
+    if (!header || isMigrationActor(header.actor)) takeReady()
+    parts.push(part)
+    if (header) note(header.actor, lastOf(header))
+    else for (const [actor, last] of openSnapshot(part).version.entries()) note(actor, last)
+  }
+  takeReady()
+  if (next < edits.length) throw new Error('the stored history lacks changes that the edits depend on')
+  return batches
+}
+
+/** An edit has the level of its actor, or that of the change that has converted it. */
+function levelsOf(edits: readonly Change[], stored: readonly Uint8Array[]): number[] {
+  const converted = new Map<string | undefined, number>()
+  for (const { header } of [...stored.filter(isChange).map((bytes) => openChange(bytes)), ...edits])
+    converted.set(header.author, Math.max(levelOf(header.actor), converted.get(header.author) ?? 0))
+  let floor = 0
+  const levelsFromLast = edits.toReversed().map((edit) => {
+    const { actor } = edit.header
+    floor = Math.max(floor, converted.get(convertingUpTo(edit)) ?? 0)
+    return isReservedActor(actor) ? Infinity : Math.max(floor, levelOf(actor))
+  })
+  return levelsFromLast.reverse()
+}

@@ -1,0 +1,185 @@
+import { historyRuns, seededRandom } from '@joinery/testing'
+import { describe, expect, test } from 'vitest'
+import { suggest } from '../../src/suggestions.ts'
+import { choosy, convert, first, migrate, moved, open, releases } from './releases.ts'
+
+function begin() {
+  const doc = open('ann', first)
+  return [
+    doc.change(({ rows, notes, price }) => {
+      for (const name of ['Acme', 'Globex', 'Initech']) rows.create({ name, done: false, tag: 'lead' })
+      notes.insert(0, 'call them on Monday')
+      price.set(3)
+    }),
+  ]
+}
+
+function editAtRandom({ rows, notes, price, votes }, pick: (count: number) => number, unique: string): void {
+  const row = rows.length > 0 ? rows.at(pick(rows.length)) : undefined
+  const edits = [
+    () => rows.create({ name: unique, done: pick(2) === 0, tag: 'lead' }, pick(rows.length + 1)),
+    () => row?.done.set(!row.done.value),
+    () => row?.name.set(unique),
+    () => row?.tag.set(['lead', 'client', 'lost'][pick(3)]),
+    () => row && rows.deleteById(row.id),
+    () => row && rows.move(pick(rows.length), pick(rows.length)),
+    () => notes.insert(pick(notes.length + 1), pick(4) ? ` ${unique}` : '\n'),
+    () => notes.length > 2 && notes.delete(pick(notes.length - 1), 2),
+    () => price.set(pick(50)),
+    () => votes.increment(1),
+  ]
+  edits[pick(edits.length)]()
+}
+
+/** Replaces the ids that the two documents have made by what they refer to. */
+function contentOf(doc): unknown {
+  const text = JSON.stringify(doc.toJSON(), (key, value) => {
+    if (key === 'tagId') return doc.root.tags.byId(value).label.value
+    const isEmpty =
+      value === null ||
+      value === false ||
+      value === '' ||
+      (typeof value === 'object' && Object.keys(value).length === 0)
+    return key === 'id' || (key !== '' && isEmpty) ? undefined : value
+  })
+  return JSON.parse(text)
+}
+
+describe.each(Object.entries(releases))('%s', (_, schema) => {
+  test.each(['before', 'after'])('late edits made %s the migration arrives end as timely ones would', (when) => {
+    for (let seed = 1; seed <= historyRuns / 4; seed += 1) {
+      const random = seededRandom(seed)
+      const base = begin()
+      const stored = [...base, ...migrate(schema, base)]
+      const old = open('ben', first, when === 'before' ? base : stored)
+      const edits = Array.from({ length: 1 + random.below(6) }, (_, i) =>
+        old.change((root) => editAtRandom(root, (count) => random.below(count), `word${i}`)),
+      ).filter(Boolean)
+      const { doc, unconverted } = convert(schema, stored, edits)
+
+      const timely = open('ben', first, base)
+      const again = seededRandom(seed)
+      for (let [i, count] = [0, 1 + again.below(6)]; i < count; i += 1)
+        timely.change((root) => editAtRandom(root, (count) => again.below(count), `word${i}`))
+      const parts = [timely.snapshot()]
+      expect(unconverted, `seed ${seed}`).toEqual([])
+      expect(contentOf(doc), `seed ${seed}`).toEqual(
+        contentOf(open('cat', schema, [...parts, ...migrate(schema, parts)])),
+      )
+    }
+  })
+})
+
+/** Ben edits offline in the first release, and Cat then edits the migrated document. */
+function meet(schema, bens, cats = () => {}) {
+  const base = begin()
+  const old = open('ben', first, base)
+  const edits = [bens].flat().map((edit) => old.change(edit))
+  const stored = [...base, ...migrate(schema, base)]
+  const history = [...stored, open('cat', schema, stored).change(cats)].filter(Boolean)
+  return { ...convert(schema, history, edits), history, edits }
+}
+
+test('a later write in the new form wins, and other records are converted', () => {
+  const { doc } = meet(
+    releases.status,
+    ({ rows }) => [0, 1].map((i) => rows.at(i).done.set(true)),
+    ({ rows }) => rows.at(0).status.set('lost'),
+  )
+  expect(doc.toJSON().rows.map(({ status }) => status)).toEqual(['lost', 'won', 'open'])
+})
+
+test('each record is converted with the time of its own edit', () => {
+  const [schema, base] = [releases.status, begin()]
+  const stored = [...base, ...migrate(schema, base)]
+  const [old, cat] = [open('ben', first, base), open('cat', schema, stored)]
+  const edits = [old.change(({ rows }) => rows.at(0).done.set(true))]
+  stored.push(cat.change(({ rows }) => [0, 1].map((i) => rows.at(i).status.set('lost'))))
+  edits.push(old.change(({ rows }) => rows.at(1).done.set(true)))
+  expect(
+    convert(schema, stored, edits)
+      .doc.toJSON()
+      .rows.map(({ status }) => status),
+  ).toEqual(['lost', 'won', 'open'])
+})
+
+test('a record that the migration has made is found after others have renamed and moved it', () => {
+  const { doc } = meet(
+    releases['another list'],
+    ({ rows }) => rows.at(1).done.set(true),
+    ({ tasks }) => {
+      tasks.at(1).title.set('Globex Ltd')
+      tasks.create({ title: 'Hooli' }, 0)
+    },
+  )
+  expect(doc.toJSON().tasks.filter(({ isDone }) => isDone)).toEqual([{ title: 'Globex Ltd', isDone: true }])
+})
+
+test('typing merges with that of others in the converted text', () => {
+  const { doc } = meet(
+    releases['rich text'],
+    ({ notes }) => notes.append(' at nine'),
+    ({ notes }) => {
+      notes.insert(0, 'Please ')
+      notes.mark(0, 6, 'bold')
+    },
+  )
+  expect(`${doc.root.notes}`).toBe('Please call them on Monday at nine')
+  expect(doc.root.notes.blocks()[0].runs[0]).toMatchObject({ text: 'Please', marks: { bold: true } })
+})
+
+test('an edit of a record that the migration has deleted reaches its copy', () => {
+  const { doc } = meet(moved, ({ rows }) => rows.at(2).name.set('Initrode'))
+  expect(doc.toJSON().tasks.map(({ title }) => title)).toEqual(['Acme', 'Globex', 'Initrode'])
+})
+
+test('edits are converted once', () => {
+  const { history, edits, made } = meet(releases['rich text'], ({ notes }) => notes.append('!'))
+  expect(made).toHaveLength(1)
+  expect(convert(releases['rich text'], [...history], [...edits, ...made]).made).toEqual([])
+  expect(convert(releases['rich text'], [...history, ...edits, ...made], edits).made).toEqual([])
+})
+
+test('edits that one release has converted are converted further by the next', () => {
+  const { history, edits, made } = meet(releases.status, ({ rows }) => {
+    rows.at(0).done.set(true)
+    rows.at(1).name.set('Globex Ltd')
+  })
+  const schema = releases['two steps']
+  const second = schema.migrations[1].change(open('cat', schema, history).snapshot())
+  const { doc } = convert(schema, [...history, second], [...edits, ...made])
+  expect(doc.toJSON().rows).toMatchObject([{ stage: 2 }, { name: 'Globex Ltd', stage: 1 }, { stage: 1 }])
+})
+
+describe('an edit is reported, and the others are converted,', () => {
+  test('if the migration throws for it', () => {
+    const { doc, unconverted } = meet(choosy, [({ notes }) => notes.append('!'), ({ price }) => price.set(-1)])
+    expect(doc.toJSON()).toMatchObject({ words: 'call them on Monday!', cents: 300 })
+    expect(unconverted).toMatchObject([
+      { message: expect.stringContaining('a negative price'), patches: [{ path: ['price'], value: -1 }] },
+    ])
+  })
+
+  test('if its record is gone', () => {
+    const { doc, unconverted } = meet(
+      releases['another list'],
+      [0, 1].map(
+        (i) =>
+          ({ rows }) =>
+            rows.at(i).done.set(true),
+      ),
+      ({ tasks }) => tasks.delete(0),
+    )
+    expect(doc.toJSON().tasks).toMatchObject([{ title: 'Globex', isDone: true }, { title: 'Initech' }])
+    expect(unconverted).toMatchObject([{ patches: [{ path: ['rows', 0, 'done'] }] }])
+  })
+
+  test('if it would remove a suggestion', () => {
+    const { unconverted } = meet(
+      releases['rich text'],
+      ({ notes }) => notes.append('!'),
+      ({ notes }) => suggest(notes, { by: 'cat', atMs: 1 }).insert(0, 'Please '),
+    )
+    expect(unconverted).toHaveLength(1)
+  })
+})
