@@ -83,7 +83,7 @@ export const actions: Readonly<Record<string, Action>> = {
     await page.leave()
     world.pages = world.pages.filter((each) => each !== page)
   }),
-  deploy: action(2, ['migration'], (world, page) => {
+  deploy: action(5, ['migration'], (world, page) => {
     world.hasMigration = true
     return world.reload(page)
   }),

@@ -85,7 +85,7 @@ export function secondRelease(from: Schema): Schema {
     migration.append(MIGRATED)
     migrated.text.append(outdated.text.toString())
     migrated.list.push(...outdated.list)
-    migrated.counter.increment(outdated.counter.value)
+    if (outdated.counter.value > 0) migrated.counter.increment(outdated.counter.value)
   })
   return to
 }

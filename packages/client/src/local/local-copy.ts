@@ -134,11 +134,15 @@ export class LocalCopy<S extends FieldSpecs> {
     this.#options.onStatus()
   }
 
-  /** @param id an actor to continue, unless another release of the application has used it. */
-  drawActor(id?: Actor['id']): Actor {
+  /**
+   * @param id an actor to continue, unless another release of the application has used it.
+   * @param repeated the edits that it is to make again. They keep their level, since they still have to be converted.
+   */
+  drawActor(id?: Actor['id'], repeated: readonly LocalChange[] = []): Actor {
     const { context, schema, schemaless } = this.#options
     const actor = drawActor(context.nodeId, context.clock.nowMs, context.randomBytes)
-    const level = schemaless ? ANY_LEVEL : schemaLevel(schema)
+    const own = schemaless ? ANY_LEVEL : schemaLevel(schema)
+    const level = repeated.reduce((least, edit) => Math.min(least, levelOf(edit.actor)), own)
     return { ...actor, id: id && (schemaless || levelOf(id) === level) ? id : atLevel(actor.id, level) }
   }
 

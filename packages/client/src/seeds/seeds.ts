@@ -6,6 +6,7 @@ import type { ClientFeature } from '../client/parts.ts'
 import type { OwnOnTop } from '../document/subscription.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { beginsWithSeed, type LocalChange, localChange } from '../local/pending-changes.ts'
+import { stateOf } from '../refusals/rebuild.ts'
 import { leaveOut, replayOn } from '../refusals/replay.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
 
@@ -26,7 +27,7 @@ function ownOnTop<S extends FieldSpecs>(
   const history = own.map(({ bytes }) => bytes)
   const reseed = reseederOf(copy.seed)
   if (!beginsWithSeed(lacking)) return undefined
-  const load = (parts: readonly Uint8Array[]): BareDoc<S> => copy.load(parts, copy.drawActor())
+  const load = (parts: readonly Uint8Array[]): BareDoc<S> => copy.load(parts, copy.drawActor(undefined, own.slice(1)))
   const reseeded = reseed?.({ history, schema: copy.schema, load, base })
   const unchanged = leaveOut(own, new Set([0]))
   const { apply } = replayOn(load(base))
@@ -41,5 +42,6 @@ function ownOnTop<S extends FieldSpecs>(
       stashed.describe(INVALID).flatMap((edit, i) => (failed.includes(i + 1) ? { ...edit, ...INVALID } : [])),
     )
   // Skip changes that the server has: another device may have added the same seed already.
-  return { doc, pending: pending.filter(isLacking) }
+  const left = pending.filter(isLacking)
+  return { doc: doc && stateOf(copy, copy.drawActor(), base, left).doc, pending: left }
 }
