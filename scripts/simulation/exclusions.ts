@@ -21,19 +21,6 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'changed-seed-brings-a-record-back': {
-    features: ['changedSeed', 'seed', 'removal'],
-    tolerates: ['revived', 'revived-by-repetition'],
-  },
-  'changed-seed-doubles-a-restored-record': {
-    features: ['changedSeed', 'seed', 'removal', 'records'],
-    tolerates: ['doubled-after-removal'],
-  },
-  'repeated-item-follows-a-moved-one': {
-    features: ['changedSeed', 'seed', 'moves'],
-    tolerates: ['reordered-by-repetition'],
-  },
-  'two-devices-bring-the-same-seed': { features: ['seed', 'recreation'] },
   'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: ['reordered-by-repetition'] },
   'edits-behind-a-refused-change-change-places': {
     features: ['webrtc', 'revocation'],

@@ -35,13 +35,13 @@ function ownOnTop<S extends FieldSpecs>(
   // Prefer the original changes, in which new list elements have the ids that the application has seen.
   if (!reseeded?.usesSeed && unchanged.every(apply)) return { pending: unchanged.map((bytes, i) => made(bytes, i + 1)) }
   const pending = reseeded?.changes.map((bytes, i) => made(bytes, reseeded.sources?.[i] ?? i)) ?? own
-  const { doc, failed = [] } = reseeded ?? {}
+  const { isRepeated, failed = [] } = reseeded ?? {}
   // The seed has index 0.
-  if (doc && failed.length > 0)
+  if (failed.length > 0)
     void stashed.stash(
       stashed.describe(INVALID).flatMap((edit, i) => (failed.includes(i + 1) ? { ...edit, ...INVALID } : [])),
     )
   // Skip changes that the server has: another device may have added the same seed already.
   const left = pending.filter(isLacking)
-  return { doc: doc && stateOf(copy, copy.drawActor(), base, left).doc, pending: left }
+  return { doc: isRepeated && stateOf(copy, copy.drawActor(), base, left).doc, pending: left }
 }

@@ -29,11 +29,17 @@ export function writtenFields({ bytes, payloadAt }: Pick<Change, 'bytes' | 'payl
 }
 
 /** Reads the field names from an encoded root, consuming the rest of the reader. */
-export function readFieldNames(reader: Reader): readonly FieldName[] {
+export function readFieldNames(
+  reader: Reader,
+  visit?: (field: FieldName, from: number, to: number) => void,
+): readonly FieldName[] {
   const fields: FieldName[] = []
   for (let left = reader.count(3); left > 0; left -= 1) {
-    fields.push({ name: reader.string(limits.keyBytesMax), tag: reader.byte() })
+    const from = reader.at
+    const field = { name: reader.string(limits.keyBytesMax), tag: reader.byte() }
     reader.skip(reader.varint())
+    fields.push(field)
+    visit?.(field, from, reader.at)
   }
   reader.finish()
   return fields

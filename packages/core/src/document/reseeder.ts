@@ -2,29 +2,29 @@
 import type { BareDoc } from './bare-doc.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
-export interface Reseeding<S extends FieldSpecs, D = BareDoc<S>> {
+export interface Reseeding<S extends FieldSpecs> {
   /** A seed, followed by the edits that were made on it. */
   readonly history: readonly Uint8Array[]
   /** The stored document. */
   readonly base: readonly Uint8Array[]
   readonly schema: Schema<S>
   /** Loads a document under a new actor. */
-  readonly load: (parts: readonly Uint8Array[]) => D
+  readonly load: (parts: readonly Uint8Array[]) => BareDoc<S>
 }
 
-export interface Reseeded<S extends FieldSpecs, D = BareDoc<S>> {
+export interface Reseeded {
   readonly changes: readonly Uint8Array[]
   /** For each change, the index of the first part of the history that it stands for. By default, its own index. */
   readonly sources?: readonly number[]
   /** Whether the edits cannot be sent as they are: they may store ids of the seed, or need content that only it has. */
   readonly usesSeed: boolean
-  /** Set if the edits were made again: the resulting document, which has a new actor. */
-  readonly doc?: D
+  /** Set if the edits were made again, by a new actor. */
+  readonly isRepeated?: true
   /** The indices in the history of the edits that are invalid in the stored document. */
   readonly failed?: readonly number[]
 }
 
-export type Reseeder = <S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Reseeding<S, D>) => Reseeded<S, D>
+export type Reseeder = <S extends FieldSpecs>(reseeding: Reseeding<S>) => Reseeded
 
 export const RESEED: unique symbol = Symbol.for('joinery.reseed')
 

@@ -9,7 +9,7 @@ import * as tags from '../kernel/tags.ts'
 
 export const hiddenChild: unique symbol = Symbol.for('joinery.hiddenChild')
 
-interface Holder extends Container {
+export interface Holder extends Container {
   [hiddenChild]?(step: string, tag: number): Container | undefined
 }
 

@@ -1,5 +1,6 @@
 /** Pairs the records of lists, maps, graphs and trees, and offers those that the stored document lacks. */
 import type { JsonValue } from '../codec/json.ts'
+import { type Holder, hiddenChild } from '../format-2/hidden-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { specFrom, type Target } from '../kernel/repetition.ts'
 import { pushTo } from '../lists.ts'
@@ -8,10 +9,13 @@ import type { TreeNode } from '../types/tree-shape.ts'
 import { type Graft, type Grafting, isEdited, type Versions } from './grafting.ts'
 import { elementsOf, type Item, itemOf, match, nodesOf } from './match.ts'
 import { isSeeded, seeds } from './names.ts'
+import { rewind } from './rewind.ts'
 
 export function compareLists({ own, edited, stored }: Versions, grafting: Grafting): void {
   const { again, queue } = grafting
-  const [items, kept] = [elementsOf(own), new Map(elementsOf(edited).map((item) => [item.id, item]))]
+  const purged = rewind(own, stored)
+  const items = elementsOf(own).filter(({ id }) => !purged.has(id))
+  const kept = new Map(elementsOf(edited).map((item) => [item.id, item]))
   const found = match(items, elementsOf(stored), (id) => kept.has(id), seeds)
   grafting.isUnrelated &&= found.size === 0 && stored.ids().some(isSeeded)
   for (const [i, item] of items.entries()) {
@@ -41,13 +45,18 @@ export function compareMaps(versions: Versions, grafting: Grafting): void {
     const value = own[$.find](key) as Target
     const tag = value[$.tag]
     const [now, other] = [edited?.[$.find](key, tag), stored[$.find](again.ids.renamed(key), tag)]
+    const compare = (there: Target) => queue.push({ own: value, edited: now, stored: there })
     const write = (): void => {
+      // As after a concurrent edit, a removed value returns with what others have written in it.
+      const hidden = (stored as Holder)[hiddenChild]?.(again.ids.renamed(key), tag)
+      hidden?.[$.touch]()
+      if (hidden) return void compare(hidden as Target)
       const made = stored.open(again.ids.renamed(key), specFrom(own, tag))
       made[$.touch]()
       again.repeatIn(undefined, value, made)
     }
     const id = own[$.place].step === 'nodes' ? key : ''
-    if (other) queue.push({ own: value, edited: now, stored: other })
+    if (other) compare(other)
     else if (isComposite(value)) grafting.offer({ id, content: [key, value], isEdited: isEdited(value, now), write })
   }
 }

@@ -1,8 +1,9 @@
 /** Repeats edits that were made on one seed in a document that began otherwise. See DESIGN.md. */
-import { isSeedActor } from '../causality/reserved-actors.ts'
+import { isSeedActor, SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { offsetsOf } from '../codec/replace-bytes.ts'
 import type { BareDoc } from '../document/bare-doc.ts'
 import { openChange } from '../document/change.ts'
+import { hasAuthor } from '../document/migration-marks.ts'
 import type { Reseeded, Reseeding } from '../document/reseeder.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import type { Anchoring } from '../kernel/container.ts'
@@ -15,13 +16,15 @@ import { RepeatedEdits } from '../repeat/edits.ts'
 import { RepeatedSeries } from '../repeat/series.ts'
 import type { Tree } from '../types/tree.ts'
 import { Grafting, isEdited, type Versions } from './grafting.ts'
+import { seedFor } from './late-seed.ts'
 import { ID_MARKS, SeedNames } from './names.ts'
 import { compareLists, compareMaps, compareTrees, isComposite } from './records.ts'
+import { rewind } from './rewind.ts'
 import { compareRichTexts, isRichText } from './rich-text.ts'
 import { addSeed } from './separate-seed.ts'
 import { TextComparison } from './text.ts'
 
-export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Reseeding<S, D>): Reseeded<S, D> {
+export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded {
   const { history, schema, load, base } = reseeding
   const target = load(base)
   const [seed, ...edits] = history as [Uint8Array, ...Uint8Array[]]
@@ -29,6 +32,9 @@ export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Re
   const { actor } = openChange(seed).header
   // Tabs of two releases may have put two seeds into the local document already.
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
+  const late = hasAuthor(target, SEED_REPLICA) ? undefined : seedFor(target, seed)
+  if (late && openChange(late).header.actor === actor) return { changes: history, usesSeed: true }
+  if (late) target.apply(late)
   const final = load(history)
   const { again, grafted, isUnrelated }: Paired =
     target.known(actor) > 0
@@ -47,14 +53,14 @@ export function reseed<S extends FieldSpecs, D extends BareDoc<S>>(reseeding: Re
   const storesIds = opened.some(({ bytes, payloadAt }) =>
     ID_MARKS.some((mark) => !offsetsOf(bytes, mark, payloadAt).next().done),
   )
-  const made = [...(grafted ? [{ bytes: grafted, edit: { index: 0 } }] : []), ...series.changes]
+  const made = [...[late, grafted].flatMap((bytes) => (bytes ? { bytes, edit: { index: 0 } } : [])), ...series.changes]
   return {
     changes: made.map(({ bytes }) => bytes),
     sources: made.map(({ edit }) => edit.index),
     // Partial edits lose nothing: they concern records that their author deleted later, or moves that make a cycle.
     failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit.index),
-    doc: target,
-    usesSeed: storesIds || !!grafted,
+    isRepeated: true,
+    usesSeed: storesIds || !!grafted || !!late,
   }
 }
 
@@ -114,7 +120,10 @@ function compare(versions: Versions, grafting: Grafting): void {
   } else if (tag === tags.struct) compareRichTexts(versions, grafting)
   else if (tag === tags.rga) compareLists(versions, grafting)
   else if (tag === tags.tree) compareTrees(versions as unknown as Versions<Tree>, grafting)
-  else new TextComparison(versions, grafting)
+  else {
+    rewind(own, stored)
+    new TextComparison(versions, grafting)
+  }
 }
 
 function compareFields({ own, edited, stored }: Versions, { queue }: Grafting): void {

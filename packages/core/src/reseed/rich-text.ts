@@ -13,6 +13,7 @@ import { takenIds } from '../types/new-ids.ts'
 import type { Text } from '../types/text.ts'
 import type { Grafting, Versions } from './grafting.ts'
 import { isSeeded } from './names.ts'
+import { rewind } from './rewind.ts'
 import { type Range, TextComparison } from './text.ts'
 
 export const isRichText = (struct: Target): boolean => !!textOf(struct) && formatsOf(struct).length > 0
@@ -22,11 +23,13 @@ const overlapping = (formats: readonly Format[], [from, end]: Range): Format[] =
 
 export function compareRichTexts(versions: Versions, grafting: Grafting): void {
   const { own, edited, stored } = versions
+  const storedText = stored[$.childAt]('text', tags.text) as Target
+  rewind(textOf(own) as Target, storedText)
   const formats = [formatsOf(own), formatsOf(stored)] as const
   const texts = {
     own: textOf(own) as Target,
     edited: textOf(edited),
-    stored: stored[$.childAt]('text', tags.text) as Target,
+    stored: storedText,
   }
   const { lines, characters } = new TextComparison(texts, grafting, {
     contentOf: (passage) => overlapping(formats[0], passage).map(({ value }) => value),

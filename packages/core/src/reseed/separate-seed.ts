@@ -23,7 +23,7 @@ import { shortName } from '../types/new-ids.ts'
 const SLASH = 0x2f
 
 /** Adds the seed to the stored document: emptied if the edits then have the same effects, and otherwise whole. */
-export function addSeed<S extends FieldSpecs>({ history, base, load }: Reseeding<S>): Reseeded<S, never> {
+export function addSeed<S extends FieldSpecs>({ history, base, load }: Reseeding<S>): Reseeded {
   const whole = hasAuthor(load(base), SEED_REPLICA)
     ? separateSeed(history, load(history.slice(0, 1)).toJSON())
     : history

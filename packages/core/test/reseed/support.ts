@@ -1,4 +1,3 @@
-import { expect } from 'vitest'
 import { Doc, defineSeed, type FieldSpecs, type Fields, type Schema } from '../../src/index.ts'
 import { reseed } from '../../src/reseed/reseed.ts'
 import { testActor } from '../fuzz/actors.ts'
@@ -23,8 +22,7 @@ export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginn
     return [seed, ...changes]
   }
   const [base, history] = [load(historyOf(stored, 'ben')).snapshot(), historyOf(own, 'ann')]
-  const { changes, failed = [], doc } = reseed({ history, schema, load, base: [base] })
+  const { changes, failed = [] } = reseed({ history, schema, load, base: [base] })
   const merged = load([base, ...changes], 'another')
-  if (doc) expect(merged.toJSON()).toEqual(doc.toJSON())
   return { merged, failed, own: load(history), stored: load([base]) }
 }
