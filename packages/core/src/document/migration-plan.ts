@@ -13,7 +13,7 @@ import type { FieldSpecs } from './schema.ts'
 /** What a step reads of a document. */
 export type StepInput = Pick<BareDoc, 'incarnation' | 'version' | 'find' | 'snapshot'>
 
-/** A migration, a late seed, or a marker: an empty change that records a skipped migration, or what became of fields. */
+/** A migration, a late seed, or a marker: an empty change that skips a migration, or closes or retires fields. */
 export interface Step {
   /** The name of the migration that waits for this step. */
   readonly name?: string | undefined
