@@ -29,6 +29,8 @@ export const exclusions: Readonly<Record<string, Exclusion>> = {
   'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
   'refused-edit-escapes-its-removal': { features: ['webrtc'], tolerates: ['revived-after-refusal'] },
   'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
+  'migration-misses-an-edit-after-a-restore': { features: ['migrated', 'restore'] },
+  'migration-misses-an-edit-after-damage': { features: ['migrated', 'damage'] },
 }
 
 function applyingTo(present: readonly Feature[]): Exclusion[] {
