@@ -2,6 +2,7 @@
 import { type ActorId, replicaOf } from './causality/actor.ts'
 import { dotActor, dotCounter, packDot } from './causality/dot.ts'
 import { isReservedActor } from './causality/reserved-actors.ts'
+import { sourceOf } from './kernel/derived.ts'
 import { marksIn } from './kernel/lists/restored.ts'
 import * as $ from './kernel/members.ts'
 import { firstWhere } from './lists.ts'
@@ -21,7 +22,7 @@ export interface WrittenStretch {
   readonly text: string
   /** The actor that inserted the text. */
   readonly actor: ActorId
-  /** The counter of the first code unit. The remaining units have consecutive counters. */
+  /** The counter of the first code unit. The others have consecutive counters, or the same in a converted string. */
   readonly first: number
   /** The author's device; undefined for text written by seeds and migrations. */
   readonly node: string | undefined
@@ -81,8 +82,9 @@ function writtenIn(stored: Text, copies: readonly Copied[], from: number, to: nu
   for (let at = from; at < to;) {
     const { actor, counter } = sequence.idAt(at)
     const original = originalOf(copies, packDot(actor, counter), Math.min(to - at, sequence.stretchAt(at)))
-    const id = place.site.actors.id(dotActor(original.unit))
-    const next = { from: at, to: at + original.count, actor: id, first: dotCounter(original.unit) }
+    const source = sourceOf(place.site, original.unit)
+    const id = place.site.actors.id(dotActor(source))
+    const next = { from: at, to: at + original.count, actor: id, first: dotCounter(source) }
     stretches.push({ ...next, node: isReservedActor(id) ? undefined : replicaOf(id), text: stored.slice(at, next.to) })
     at = next.to
   }

@@ -6,6 +6,8 @@ import { type ActorId, actorId, type ReplicaId, replicaId, replicaOf } from './a
 
 export const SEED_REPLICA = 'joinery:seed' as ReplicaId
 const MIGRATION = 'joinery:migration:'
+/** Begins the replica id of a derived actor, which makes no changes: see `document/json/convert.ts`. */
+export const DERIVED = 'joinery:value:'
 
 /** Whether an actor has the replica id reserved for seeds. Does not verify the hash. */
 export function isSeedActor(actor: ActorId): boolean {

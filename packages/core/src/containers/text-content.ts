@@ -304,7 +304,7 @@ export abstract class TextContent extends Revocable<string> {
   /** @internal */
   override [$.writePending](out: Encoder): void {
     base[$.writePending].call(this, out)
-    this[$.deletions]?.writePending(out)
+    this[$.writeExtension](out)
   }
 
   /** @internal */

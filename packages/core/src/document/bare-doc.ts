@@ -16,6 +16,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
+import { sourceOf } from '../kernel/derived.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
@@ -251,7 +252,10 @@ export function resumeDoc<D extends Pick<BareDoc, 'actor'>>(doc: D, parts: Uint8
 /** Bases the current change on the older version that its author had observed. */
 function observe(site: ContainerSite, observed: Observed): void {
   const { actors } = site
-  site.observes = (dot) => observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
+  site.observes = (given) => {
+    const dot = sourceOf(site, given)
+    return observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
+  }
   if (observed.find) site.twin = (container) => observed.find?.(container)
 }
 

@@ -75,6 +75,7 @@ export class ChangeReader {
       this.reader.at = at
       this.#read()()
     }
+    if (record.prefix !== this.#applied) input.site.noteDerived(input.actors)
     this.#applied = record.prefix
     if (input.format === 2) input.site.format = 2
     return input.author as number
@@ -111,6 +112,7 @@ export class ChangeReader {
     this.forget()
     input.actors = actors.map((id) => table.intern(id))
     input.author = input.actors[0]
+    if (this.#site.isDerived(input.author as number)) this.reader.invalid('invalid actor id')
     input.format = blockFormat(bytes)
     if (table.ids.length === met || input.actors.length === 1) return
     input.strangers = new Set(input.actors.slice(1).filter((actor) => actor >= met))

@@ -73,6 +73,7 @@ export class ChangeWriter {
     // Validate application-supplied metadata by decoding the change as a peer would.
     const record = this.#beginning?.flags === 0 ? this.#recordOf(header, bytes) : readChangeRecord(bytes)
     log.adopt(writer.bytes, from, writer.length, SELF, site.last)
+    if (out.table.length > 1) site.noteDerived(out.table)
     if (!past.isOnlyHead(SELF)) past.followAll()
     past.append(SELF, site.last, record.check, header.timeMicros)
     return record

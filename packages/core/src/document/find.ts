@@ -1,6 +1,7 @@
 /** Finds containers by a path of field names, map keys and list indices, as in patches and in the HTTP API. */
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import type { Container } from '../kernel/container.ts'
+import { sourceOf } from '../kernel/derived.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import type { Spec } from '../kernel/spec.ts'
@@ -55,6 +56,9 @@ function childOf(parent: Container, step: string | number, tag: number | undefin
 export function tagsOf(root: Container): Dot[] {
   const { actors } = root[$.place].site
   const tags: Dot[] = []
-  root[$.visitTags]((dot) => tags.push({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) }))
+  root[$.visitTags]((tag) => {
+    const dot = sourceOf(root[$.place].site, tag)
+    tags.push({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
+  })
   return tags
 }

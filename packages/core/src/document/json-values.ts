@@ -20,10 +20,18 @@ import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import { checkElements, checkValue } from './json/check-value.ts'
 import { below, type Found, isContainer, isList, isMap, jsonOf } from './json/values.ts'
-import { insertAll, LIST, MAP, replaceMember, unfold, writeElement, writeInto, writeMember } from './json/write.ts'
-import { text } from './schema.ts'
-
-const TEXT: Spec<Text> = text()
+import {
+  insertAll,
+  LIST,
+  MAP,
+  replaceMember,
+  TEXT,
+  unfold,
+  unfoldText,
+  writeElement,
+  writeInto,
+  writeMember,
+} from './json/write.ts'
 
 /** Declares a field that holds arbitrary JSON: `json<Settings>()`. */
 export function json<T extends object = JsonObject>(): Spec<Json<T>> {
@@ -142,19 +150,15 @@ export class Json<T extends object = JsonObject> extends Handle {
     into.move(indexIn(into, path, from, into.length - 1), indexIn(into, path, to, into.length - 1))
   }
 
-  /**
-   * Returns the collaborative text at a path, creating it if needed. A plain string is converted to a text; only one
-   * device should perform that conversion.
-   */
+  /** Returns the collaborative text at a path, creating it if needed. A plain string is converted to a text. */
   text(path: Path): Text {
     const found = this.#find(checked(path))
     if (isContainer(found) && found[$.tag] === tags.text) return found as Text
     if (found !== undefined && typeof found !== 'string') misplaced(path, 'a string')
     const parent = this.#open(path.slice(0, -1))
     if (!isMap(parent)) misplaced(path.slice(0, -1), 'an object for the text')
-    const made = replaceMember(parent, `${path.at(-1)}`, TEXT)
-    if (found !== undefined) made.insert(0, found)
-    return made
+    const key = `${path.at(-1)}`
+    return found === undefined ? replaceMember(parent, key, TEXT) : unfoldText(parent, key, found)
   }
 
   /** Returns the concurrently written values that lost to the current value of a key. */

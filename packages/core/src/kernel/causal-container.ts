@@ -12,7 +12,7 @@ export abstract class CausalContainer extends Container {
 
   /** @internal */
   override [$.refersTo](actor: number): boolean {
-    const { context, mentioned } = this[$.place].site
-    return context?.isEmpty(actor) === false || (mentioned.has(actor) && this[$.mentions](actor))
+    const { context, derived, mentioned } = this[$.place].site
+    return context?.isEmpty(actor) === false || derived?.has(actor) || (mentioned.has(actor) && this[$.mentions](actor))
   }
 }

@@ -43,7 +43,7 @@ export function writeDotColumn(out: Encoder, dots: readonly number[], counts?: r
   }
 }
 
-/** Reads the dots of `total` elements or writes. Rejects dots that the block's header does not declare. */
+/** Reads the dots of `total` elements or writes. The caller checks that the block may add content with them. */
 export function readDotColumn(input: Decoder, total: number): DotColumn {
   const { reader } = input
   const dots: number[] = []
@@ -64,7 +64,7 @@ export function readDotColumn(input: Decoder, total: number): DotColumn {
 
 /** Reads the dots of one actor and returns the number of elements or writes that use them. */
 function readGroup(input: Decoder, actor: number, count: number, dots: number[], counts: number[]): number {
-  const { reader, claim } = input
+  const { reader } = input
   let stamped = 0
   let counter = 0
   for (let i = 0; i < count; i += 1) {
@@ -74,7 +74,6 @@ function readGroup(input: Decoder, actor: number, count: number, dots: number[],
     if (counter > limits.dotCounterMax) reader.invalid('value out of range')
     checkMentioned(input, actor, counter)
     const dot = packDot(actor, counter)
-    if (!claim.has(dot)) reader.invalid('unknown id')
     const things = more === 0 ? 1 : reader.varint() + 2
     dots.push(dot)
     counts.push(things)

@@ -49,7 +49,7 @@ export function checkMentioned(input: Decoder, actor: number, counter: number): 
   if (actor === SELF && counter > input.ownLast) reusedActor()
   input.strangers?.delete(actor)
   if (!input.isDue || counter <= (input.site.context?.prefix(actor) ?? 0)) return
-  if (!input.claim.has(packDot(actor, counter))) input.reader.invalid('unknown id')
+  if (!input.claim.has(packDot(actor, counter)) && !input.site.isDerived(actor)) input.reader.invalid('unknown id')
 }
 
 /** Reads dots and requires strictly ascending order, which rules out duplicates. */

@@ -6,6 +6,7 @@
 
 // Use the global symbol registry, because a schema and a client may come from different copies of this package.
 export const addMove: unique symbol = /* @__PURE__ */ Symbol.for('joinery.addMove')
+export const addOriginal: unique symbol = /* @__PURE__ */ Symbol.for('joinery.addOriginal')
 export const applyRead: unique symbol = /* @__PURE__ */ Symbol.for('joinery.applyRead')
 export const arrange: unique symbol = /* @__PURE__ */ Symbol.for('joinery.arrange')
 export const arriveDeleted: unique symbol = /* @__PURE__ */ Symbol.for('joinery.arriveDeleted')
@@ -65,6 +66,7 @@ export const insertIds: unique symbol = /* @__PURE__ */ Symbol.for('joinery.inse
 export const insertSlots: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertSlots')
 export const insertSlotsBehind: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertSlotsBehind')
 export const insertTyped: unique symbol = /* @__PURE__ */ Symbol.for('joinery.insertTyped')
+export const integrate: unique symbol = /* @__PURE__ */ Symbol.for('joinery.integrate')
 export const isCopy: unique symbol = /* @__PURE__ */ Symbol.for('joinery.isCopy')
 export const isDeletedItself: unique symbol = /* @__PURE__ */ Symbol.for('joinery.isDeletedItself')
 export const isEarly: unique symbol = /* @__PURE__ */ Symbol.for('joinery.isEarly')
@@ -158,6 +160,7 @@ export const wait: unique symbol = /* @__PURE__ */ Symbol.for('joinery.wait')
 export const write: unique symbol = /* @__PURE__ */ Symbol.for('joinery.write')
 export const writeContent: unique symbol = /* @__PURE__ */ Symbol.for('joinery.writeContent')
 export const writeContext: unique symbol = /* @__PURE__ */ Symbol.for('joinery.writeContext')
+export const writeExtension: unique symbol = /* @__PURE__ */ Symbol.for('joinery.writeExtension')
 export const writePending: unique symbol = /* @__PURE__ */ Symbol.for('joinery.writePending')
 export const writePlaced: unique symbol = /* @__PURE__ */ Symbol.for('joinery.writePlaced')
 export const writeRuns: unique symbol = /* @__PURE__ */ Symbol.for('joinery.writeRuns')

@@ -22,10 +22,13 @@ function adoptionMarker(item: Container, migration: number): Address {
   return [item[$.place].site.actors.id(migration), 0, ...addressOf(item), '', 0]
 }
 
-/** Whether an actor is the local user, or a migration adopted for this container or one of its ancestors. */
+/**
+ * Whether an actor is the local user, or a migration adopted for this container or one of its ancestors. The content of
+ * a converted value counts too, because undo of the conversion brings the value back.
+ */
 export function isSelfIn(container: Container, actor: number): boolean {
   const { site, parent } = container[$.place]
-  if (site.selves.has(actor) || adopted.get(container)?.includes(actor)) return true
+  if (site.selves.has(actor) || site.isDerived(actor) || adopted.get(container)?.includes(actor)) return true
   if (!parent || !isMigrationActor(site.actors.id(actor))) return false
   return site.joint?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
 }

@@ -9,6 +9,7 @@ import { spend } from '../budget.ts'
 import { type Actor, ActorTable, replicaOf } from '../causality/actor.ts'
 import type { CausalContext } from '../causality/causal-context.ts'
 import type { HybridClock } from '../causality/hybrid-clock.ts'
+import { DERIVED } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import type { Copies } from './copies.ts'
@@ -37,6 +38,8 @@ export class Site {
     this.#mentioned ??= new Set()
     return this.#mentioned
   }
+  /** The derived actors that the applied changes list. A snapshot lists them too. @internal */
+  derived: Set<number> | undefined
   /** Counter of the last dot handed out. */
   last = 0
   /** First counter of the change in progress. Local dots with this counter or a higher one are pending. */
@@ -99,6 +102,16 @@ export class Site {
   /** Whether an actor is the local one, or another one of this device, such as the actor before a restart. @internal */
   isOfDevice(actor: number): boolean {
     return this.selves.has(actor) || replicaOf(this.actors.id(actor)) === replicaOf(this.actors.id(SELF))
+  }
+
+  /** Whether an actor names the content of a converted value. Its dots are in no causal context. @internal */
+  isDerived(actor: number): boolean {
+    return !this.standalone && this.actors.id(actor).startsWith(DERIVED)
+  }
+
+  /** Call with the actors of each change or snapshot that becomes part of the document. @internal */
+  noteDerived(actors: readonly number[]): void {
+    for (const actor of actors) if (this.isDerived(actor)) this.derived = (this.derived ?? new Set<number>()).add(actor)
   }
 
   /** Allocates a dot of the local actor. */

@@ -1,5 +1,6 @@
 /** Local edits to map keys, and their undo. A key may hold values of several types, only one of which is visible. */
 
+import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
 import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
@@ -306,7 +307,7 @@ export abstract class KeyedEdits extends KeyedValues {
     else if (does === 'restore') this.#restore([key, ...needs] as unknown as CopiedKey)
     else if (does === 'reappear') this[$.pasteKey](key, needs as ContainerCopy)
     else if (does === 'order') this.#reorder(key, needs[0] as number[])
-    else if (does === 'disappear') this.#disappear(key, needs[0] as number)
+    else if (does === 'disappear') this.#disappear(key, needs[0] as number, needs[2])
     else this.observer?.revert?.(inverse)
   }
 
@@ -359,9 +360,13 @@ export abstract class KeyedEdits extends KeyedValues {
     return inverse
   }
 
-  /** Undoes the creation of a key's value, unless others have edited it. */
-  #disappear(key: string, tag: number): void {
+  /**
+   * Undoes the creation of a key's value, unless others have edited it.
+   * @param converted the plain value from which it was made.
+   */
+  #disappear(key: string, tag: number, converted: JsonValue | undefined): void {
     const container = this[$.findTyped](key, tag)
+    if (converted !== undefined && !isSameJson(container?.toJSON(), converted)) return
     if (container && !this.#isKept(container) && !this.observer?.keeps?.(key)) this[$.removeChild](container)
   }
 }

@@ -155,6 +155,16 @@ export class OrMap<
     if (this[$.place].site.patches) this[$.tell](key, was, true)
   }
 
+  /** Adds a member of a converted object under a derived dot. @internal */
+  [$.addOriginal](dot: number, key: string, value: JsonValue): void {
+    checkKey(key)
+    this[$.touch]()
+    const was = this[$.heard](key)
+    this.plain.addOriginal(this[$.place].site, key, dot, value)
+    this.observer?.changed(key, true)
+    this[$.tell](key, was, true)
+  }
+
   /** The plain value under a key; undefined when there is none. O(1). */
   getLww(key: string): PlainJson<H> | undefined {
     return this.plain.value(key) as PlainJson<H> | undefined

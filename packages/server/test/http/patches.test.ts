@@ -82,12 +82,15 @@ describe.each(['alone', 'in a branch'])('with since, %s', (form) => {
     expect(outcome(await patch(own, 1))).toEqual(expected)
   })
 
-  test('indices into an array of a PUT hold until others change it, and are refused then', async () => {
+  test('indices into an array of a PUT hold until others replace it, and are refused then', async () => {
     await put(abc)
     await patch([add('/n', 1)])
     expect(outcome(await patch([remove('/l/0'), remove('/l/0')], 1))).toEqual({ l: ['c'], n: 1 })
-    expect(outcome(await patch([remove('/l/0')], 1))).toBe('PRECONDITION_FAILED')
+    expect(outcome(await patch([remove('/l/0')], 1))).toEqual({ l: ['c'], n: 1 })
     expect(outcome(await patch([add('/l/-', 'd')], 1))).toEqual({ l: ['c', 'd'], n: 1 })
+    await patch([remove('/l')])
+    await put({ l: ['x', 'y'] })
+    expect(outcome(await patch([remove('/l/0')], 1))).toBe('PRECONDITION_FAILED')
   })
 
   test('PUT keeps the identity of elements that merge', async () => {
@@ -116,5 +119,23 @@ describe('a member named __proto__', () => {
     const body = { type: 'rga', ops: [{ type: 'create', values: sent }] }
     const { json } = await at.call('POST', '/v1/docs/list/ops', { body })
     expect(Object.entries(json.snapshot[0])).toEqual(expect.arrayContaining(Object.entries(sent)))
+  })
+})
+
+describe.each([undefined, 'queue'])('two first edits of a value from a PUT, with the branch %s', (branch) => {
+  const value = { a: [{ n: 1 }, { n: 2 }, { n: 3 }], o: { x: 1, y: 2 } }
+  const { a, o } = value
+
+  test.each<[object, object, unknown]>([
+    [add('/a/0', 0), add('/a/2', 9), { a: [0, a[0], a[1], 9, a[2]], o }],
+    [remove('/a/0'), remove('/a/2'), { a: [a[1]], o }],
+    [remove('/a/0'), replace('/a/1/n', 7), { a: [{ n: 7 }, a[2]], o }],
+    [remove('/a/1'), replace('/a/1/n', 7), 'PRECONDITION_FAILED'],
+    [remove('/o/x'), replace('/o/y', 7), { a, o: { y: 7 } }],
+    [replace('/o/y', 7), remove('/o/x'), { a, o: { y: 7 } }],
+  ])('%j and %j', async (first, second, expected) => {
+    await put(value)
+    await patch([first], 1)
+    expect(outcome(await post([{ type: 'patch', patch: [second] }], 1, branch))).toEqual(expected)
   })
 })

@@ -94,8 +94,11 @@ class Patcher {
     if (plain !== undefined) this.#pointers.written(plain)
   }
 
-  #replace({ path, parent, seen, plain }: Target, value: JsonValue): void {
-    this.#data.set(path, value)
+  #replace({ path, parent, found, seen, plain }: Target, value: JsonValue): void {
+    // A plain array stays plain, because the schema of its map may have no lists.
+    const staysPlain = isMap(parent) && isArray(found) && isArray(value) && !isSameJson(found, value)
+    if (staysPlain) parent.setLww(`${path.at(-1)}`, value)
+    else this.#data.set(path, value)
     seen?.ids.remove(seen.index, 1)
     seen?.ids.insert(seen.index, [(parent as Rga).idAt(path.at(-1) as number)])
     this.#pointers.written(plain ?? path)

@@ -23,9 +23,11 @@ export function sawElement(list: Rga, index: number): boolean {
 
 /** Whether the author had seen every insertion into a list. O(runs). */
 export function sawAllInsertions(list: Rga): boolean {
+  const { site } = list[$.place]
   let saw = true
-  list[$.sequence].forEachRun((actor, counter, count) => {
-    saw &&= sees(list[$.place].site, packDot(actor, counter + count - 1))
+  list[$.sequence].forEachRun((actor, counter, count, isDeleted) => {
+    // The author may have seen a converted array, but not the edit that removed one of its elements.
+    saw &&= sees(site, packDot(actor, counter + count - 1)) && !(isDeleted && site.isDerived(actor))
   })
   return saw
 }

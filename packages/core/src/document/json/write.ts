@@ -8,16 +8,19 @@ import { assignElement } from '../../kernel/lists/assign.ts'
 import { haveOtherIds } from '../../kernel/lists/match-elements.ts'
 import { writeElements } from '../../kernel/lists/write-elements.ts'
 import * as $ from '../../kernel/members.ts'
+import { isReproducible } from '../../kernel/reproducible.ts'
 import type { Spec } from '../../kernel/spec.ts'
 import type { KeyWrite, OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
 import type { Text } from '../../types/text.ts'
-import { list, orMap } from '../schema.ts'
-import { sawElement } from './seen.ts'
+import { list, orMap, text } from '../schema.ts'
+import { convertMember } from './convert.ts'
+import { sawElement, sawValue } from './seen.ts'
 import { below, fits, isContainer, isList, isMap, jsonOf } from './values.ts'
 
 export const MAP: Spec<OrMap> = /* @__PURE__ */ orMap()
 export const LIST: Spec<Rga> = /* @__PURE__ */ list()
+export const TEXT: Spec<Text> = /* @__PURE__ */ text()
 
 /** The type that stores an object or array. */
 const specFor = (value: JsonValue): Spec<Container> => (isArray(value) ? LIST : MAP)
@@ -40,14 +43,21 @@ export function replaceMember<C extends Container>(map: OrMap, key: string, spec
   return made
 }
 
-/**
- * Converts an object or array that was written as one value into a container whose parts can be edited.
- *
- * Object members stay plain values with their original timestamp, so if two replicas convert the object concurrently,
- * an edited member wins over the other replica's unedited copy. Array elements cannot be merged this way.
- */
+/** Whether conversions get derived dots. Seeds and migrations copy the value instead: their bytes must not change. */
+const derives = (map: OrMap): boolean => map[$.place].site.format === 2 && !isReproducible(map)
+
+/** Converts a plain string under a key into a text. */
+export function unfoldText(map: OrMap, key: string, value: string): Text {
+  if (derives(map)) return convertMember(map, key, TEXT)
+  const made = replaceMember(map, key, TEXT)
+  made.insert(0, value)
+  return made
+}
+
+/** Converts an object or array that was written as one value into a container whose parts can be edited. */
 export function unfold(parent: OrMap | Rga, step: string | number, value: JsonObject | JsonArray): Container {
   if (isList(parent)) return assign(parent, step as number, value) as Container
+  if (derives(parent)) return at(parent, step, () => convertMember(parent, `${step}`, specFor(value)))
   const { timeMicros, replica } = parent.writes(`${step}`)[0] as KeyWrite
   const made = replaceMember(parent, `${step}`, specFor(value))
   if (isArray(value)) insertAll(made as Rga, 0, value)
@@ -59,12 +69,19 @@ export function unfold(parent: OrMap | Rga, step: string | number, value: JsonOb
   return made
 }
 
+/** Whether a plain array that replaces another stays one value: a tuple, or an array that its author had not seen. */
+function staysWhole(map: OrMap, key: string, before: JsonArray, after: JsonArray): boolean {
+  const isTuple = before.length === after.length && [...before, ...after].every(isScalar)
+  return isTuple || !derives(map) || !sawValue(map, key)
+}
+
 export function writeMember(map: OrMap, key: string, value: JsonValue): void {
   const found = below(map, key)
   if (fits(found, value)) writeInto(found, value)
   else if (!isContainer(found) && isSameJson(found, value)) return
   else if (isObject(found) && isObject(value)) writeInto(unfold(map, key, found), value)
-  // Do not convert a plain array to a list: concurrent conversions would duplicate its elements.
+  else if (isArray(found) && isArray(value) && !staysWhole(map, key, found, value))
+    writeInto(unfold(map, key, found), value)
   else if (isScalar(value) || (isArray(found) && isArray(value))) {
     if (isContainer(found)) map.remove(key)
     at(map, key, () => map.setLww(key, value))
@@ -98,7 +115,7 @@ export function writeInto(container: Container, value: JsonValue): void {
   else writeText(container as Text, value as string)
 }
 
-let writeText = (target: Text, text: string): void => target.set(text)
+let writeText = (target: Text, value: string): void => target.set(value)
 
 /** Uses `writer` to update text inside JSON during `run`, for example a diff algorithm too large for browsers. */
 export function withTextWriter<R>(writer: typeof writeText, run: () => R): R {

@@ -300,7 +300,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     super[$.writePending](out)
     if (this.#children.isTouched) this.#writeTouched(out)
     else out.writer.byte(0)
-    this[$.deletions]?.writePending(out)
+    this[$.writeExtension](out)
   }
 
   /** Encodes the edited children. A separate method, so that deltas without child edits allocate no closure. */

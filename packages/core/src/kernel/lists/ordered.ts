@@ -256,7 +256,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   #join(entries: readonly Entry<C>[], gone: readonly Ids[], waiting: readonly Entry<C>[], mayBeKnown: boolean): void {
     this.#arriveAll(entries)
     for (const entry of this[$.arrange](entries)) {
-      if (mayBeKnown) this.#integrate(entry)
+      if (mayBeKnown) this[$.integrate](entry)
       else this[$.put](entry)
     }
     for (const ids of gone) this.#delete(ids)
@@ -304,7 +304,8 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     })
   }
 
-  #integrate(entry: Entry<C>): void {
+  /** Integrates those ids of a run that are new. @internal */
+  protected [$.integrate](entry: Entry<C>): void {
     const { run, content } = entry
     piecesOf(this[$.sequence], run, (known, from, to) => {
       if (!known) this[$.put]({ run: sliceRun(run, from, to), content })
@@ -368,7 +369,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     )
     const { ordered, circular } = orderRuns(entries)
     this.#waiting = [...circular]
-    for (const entry of this[$.arrange](ordered)) this.#integrate(entry)
+    for (const entry of this[$.arrange](ordered)) this[$.integrate](entry)
   }
 
   #defer(actor: number, first: number, last: number): void {

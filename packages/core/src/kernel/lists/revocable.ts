@@ -1,8 +1,10 @@
 /**
  * Deletions that undo can cancel. Their marks are encoded as an extension, which follows the whole body of a list or
- * text, so each subclass reads and writes them last.
+ * text, so each subclass reads and writes them last. In a change, the extension begins with the content of a value
+ * that was converted into this list or text, because the marks may refer to that.
  */
-import { packDot } from '../../causality/dot.ts'
+import { spend } from '../../budget.ts'
+import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { Deletions, type Host } from '../../format-2/deletions.ts'
 import type { Order } from '../../format-2/elements.ts'
@@ -10,14 +12,18 @@ import { type Hidden, hidden } from '../../format-2/hidden.ts'
 import { readRows } from '../../format-2/mark-codec.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from '../../format-2/marks.ts'
 import { fromRows } from '../../format-2/state-rows.ts'
-import type { Decoder } from '../container.ts'
+import { added, NOTHING_YET } from '../../lists.ts'
+import type { Decoder, Encoder } from '../container.ts'
 import type { Apply } from '../contract.ts'
+import { writeDot } from '../dots.ts'
 import * as $ from '../members.ts'
 import { hasExtension } from '../parts.ts'
 import { lookUpElementId } from './element-id.ts'
 import { Nested } from './items.ts'
 import type { Content as SavedContent } from './local-edits.ts'
 import { Ordered } from './ordered.ts'
+import type { Entry } from './run-block.ts'
+import { type Ids, ROOT, readIdRun } from './runs.ts'
 import { insertCopies } from './sequence-undo.ts'
 
 // V8 does not cache `super[symbol]`, and this runs on every key.
@@ -31,6 +37,14 @@ function contentOf(saved: SavedContent): Content {
   )
 }
 
+/** Begins the content of a converted value. */
+const ORIGINAL = 1
+
+const originalOf = <C>(ids: Ids, content: C): Entry<C> => ({
+  run: { ...ids, deleted: false, placement: ROOT, offset: 0 },
+  content,
+})
+
 export abstract class Revocable<C extends Content> extends Ordered<C> {
   /** Undefined until the first revocable deletion. @internal */
   protected [$.deletions]: Deletions | undefined = undefined
@@ -38,6 +52,8 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   #body: { readonly order: Order; readonly content: Content } | undefined
   /** The delta that is being merged. */
   #delta: Decoder | undefined
+  /** The converted values of the next delta. */
+  #originals: Entry<C>[] = NOTHING_YET
 
   /** Returns the approximate size that hidden content has in a snapshot. @internal */
   protected abstract [$.sizeOf](first: number, content: C): number
@@ -52,6 +68,45 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   override [$.clear](): void {
     super[$.clear]()
     this[$.deletions] = undefined
+    this.#originals = NOTHING_YET
+  }
+
+  /** Adds the content of a converted value, with derived ids from `first` on. @internal */
+  [$.addOriginal](first: number, content: C): void {
+    if (content.length === 0) return
+    spend(0, content.length)
+    this[$.touch]()
+    const original = originalOf({ actor: dotActor(first), counter: dotCounter(first), count: content.length }, content)
+    this.#originals = added(this.#originals, original)
+    this[$.integrate](original)
+  }
+
+  /** Writes the extension of a delta. @internal */
+  protected [$.writeExtension](out: Encoder): void {
+    if (this.#originals.length > 0) this.#writeOriginals(out)
+    this[$.deletions]?.writePending(out)
+  }
+
+  #writeOriginals(out: Encoder): void {
+    for (const { run, content } of this.#originals) {
+      out.writer.byte(ORIGINAL)
+      writeDot(out, packDot(run.actor, run.counter))
+      out.writer.varint(run.count)
+      this[$.writeContent](out, [{ content, from: 0, count: run.count }])
+    }
+    this.#originals = NOTHING_YET
+  }
+
+  #readOriginals(input: Decoder): Entry<C>[] {
+    const { reader } = input
+    let originals: Entry<C>[] = NOTHING_YET
+    while (!input.context && hasExtension(input) && reader.bytes[reader.at] === ORIGINAL) {
+      reader.byte()
+      const ids = readIdRun(input)
+      if (!input.site.isDerived(ids.actor)) reader.invalid('unknown id')
+      originals = added(originals, originalOf(ids, this[$.readContent](input, ids.count)))
+    }
+    return originals
   }
 
   /** Inside a deleted record, a reset is part of purging or replacing that record. @internal */
@@ -88,13 +143,17 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
 
   /** Reads the extension. The result merges it together with the body, which `apply` merges. @internal */
   protected [$.readDeletions](input: Decoder, apply: Apply, isOpening = false): Apply {
+    const originals = this.#readOriginals(input)
     const rows = hasExtension(input) ? readRows(input, (count) => this[$.readContent](input, count)) : []
-    return input.context ? this.#joinState(input, rows, apply, isOpening) : this.#joinDelta(input, rows, apply)
+    return input.context
+      ? this.#joinState(input, rows, apply, isOpening)
+      : this.#joinDelta(input, originals, rows, apply)
   }
 
-  #joinDelta(input: Decoder, rows: readonly MarkedRun[], apply: Apply): Apply {
+  #joinDelta(input: Decoder, originals: readonly Entry<C>[], rows: readonly MarkedRun[], apply: Apply): Apply {
     if (input.format !== 2) return apply
     return () => {
+      for (const original of originals) this[$.integrate](original)
       for (const row of rows) this[$.openDeletions]().joinRow(row, input)
       this.#delta = input
       apply()

@@ -193,7 +193,7 @@ export function readColumns(input: Decoder): RunColumns {
 function checkIds(input: Decoder, actor: number, counter: number, count: number): void {
   if (counter + count - 1 > limits.dotCounterMax) input.reader.invalid('value out of range')
   checkMentioned(input, actor, counter + count - 1)
-  if (!input.claim.covers(packDot(actor, counter), count)) {
+  if (!input.claim.covers(packDot(actor, counter), count) && !(input.context && input.site.isDerived(actor))) {
     input.reader.invalid('unknown id')
   }
 }

@@ -1,6 +1,9 @@
 /**
  * Stores the plain values of a map: the multi-key equivalent of `DotWrites`. Each write is a row of a `WriteTable` and
  * remains until a causally later write or removal replaces it.
+ *
+ * The members of a converted object have derived dots, which never become known. Each converter sends them again, so
+ * their removals stay deferred for ever.
  */
 import { dotActor } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -93,6 +96,13 @@ export class KeyedWrites {
     } else this.#setAmong(site, key, number, value, isNow)
   }
 
+  /** Adds a member of a converted object. It has the time 0, so that it loses to any other write. */
+  addOriginal(site: Site, key: string, dot: number, value: JsonValue): void {
+    if (this.#isSettled(site, key, dot)) return
+    this.#pending.addAgain(key)
+    this.#table.add(site, key, this.#table.stamps.add(dot, 0, undefined), value)
+  }
+
   /** Adds a losing value to a key: its timestamp is below those of the existing writes. */
   addLoser(site: Site, key: string, value: JsonValue): void {
     const time = Math.max(0, (this.live(key).at(-1)?.time ?? 0) - 1)
@@ -105,7 +115,7 @@ export class KeyedWrites {
     const dot = this.#table.dotAt(row)
     // A write that no peer can have seen belongs to the current change, so its key is already queued.
     if (isPrivate(site, dot)) return
-    this.#pending.remove(key, dot)
+    this.#sendRemoval(site, key, dot)
     this.#pending.add(key, row)
   }
 
@@ -143,7 +153,12 @@ export class KeyedWrites {
     const dot = this.#table.dotAt(row)
     // Allocate a dot only when a write is removed, so that a no-op removal creates no change.
     site.mark()
-    if (!isPrivate(site, dot)) this.#pending.remove(key, dot)
+    if (!isPrivate(site, dot)) this.#sendRemoval(site, key, dot)
+  }
+
+  #sendRemoval(site: Site, key: string, dot: number): void {
+    this.#pending.remove(key, dot)
+    if (!knows(site, dot) && site.isDerived(dotActor(dot))) this.#defer(site, key, dot)
   }
 
   isBottom(site: Site): boolean {
@@ -210,7 +225,7 @@ export class KeyedWrites {
 
   #joinSingle(site: Site, write: SingleWrite, changes: Changes | undefined): void {
     const { key, dot, value } = write
-    if (knows(site, dot) || this.#isDeferred(key, dot)) return
+    if (knows(site, dot) || this.#isSettled(site, key, dot)) return
     changes?.(key)
     this.#table.add(site, key, this.#learn(site, write), value)
   }
@@ -223,11 +238,12 @@ export class KeyedWrites {
     const { reader, site } = input
     const table = this.#table
     const { key, value } = write
-    if (this.#deferred.size > 0) return false
+    if (this.#deferred.size > 0 || dotActor(write.dot) !== input.author) return false
     if (reader.endsInZeros(2)) table.add(site, key, this.#learn(site, write), value)
     else {
       const row = table.head(key)
-      if (row === NONE || table.after(row) !== NONE || readReplaced(input) !== table.dotAt(row)) return false
+      if (row === NONE || table.after(row) !== NONE || !knows(site, table.dotAt(row))) return false
+      if (readReplaced(input) !== table.dotAt(row)) return false
       table.replace(row, this.#learn(site, write), value)
     }
     table.tidy()
@@ -238,7 +254,8 @@ export class KeyedWrites {
     const { site } = input
     const table = this.#table
     const known = block.table.dots.map((dot) => knows(site, dot))
-    if (table.size === 0 && this.#deferred.size === 0 && !changes && !known.includes(true)) {
+    const needsChecks = this.#deferred.size > 0 || block.table.dots.some((dot) => site.isDerived(dotActor(dot)))
+    if (table.size === 0 && !needsChecks && !changes && !known.includes(true)) {
       for (const time of block.table.times) site.clock.observe(time)
       this.#table = WriteTable.of(site, block, isCanonical(input))
       return
@@ -250,7 +267,7 @@ export class KeyedWrites {
       const stamp = stamps[i] as number
       if (known[stamp]) continue
       const key = keys[i] as string
-      if (this.#deferred.size > 0 && this.#isDeferred(key, block.table.dots[stamp] as number)) continue
+      if (needsChecks && this.#isSettled(site, key, block.table.dots[stamp] as number)) continue
       if (numbers[stamp] === NONE) numbers[stamp] = this.#learn(site, block.table.at(stamp))
       changes?.(key)
       table.add(site, key, numbers[stamp] as number, values[i] as JsonValue)
@@ -261,11 +278,13 @@ export class KeyedWrites {
   #learn(site: Site, { dot, time, by }: Omit<SingleWrite, 'key' | 'value'>): number {
     // Advance the clock, so that subsequent local writes get later timestamps.
     site.clock.observe(time)
-    return this.#table.stamps.add(dot, time, by)
+    return this.#table.stamps.add(dot, site.isDerived(dotActor(dot)) ? 0 : time, by)
   }
 
-  #isDeferred(key: string, dot: number): boolean {
-    return this.#deferred.get(key)?.has(dot) === true
+  /** Whether a write whose dot is unknown has been removed, or is a derived one that has arrived before. */
+  #isSettled(site: Site, key: string, dot: number): boolean {
+    if (this.#deferred.get(key)?.has(dot)) return true
+    return site.isDerived(dotActor(dot)) && this.live(key).some((write) => write.dot === dot)
   }
 
   #joinRemoval(site: Site, { key, dots }: Removal, changes: Changes | undefined): void {

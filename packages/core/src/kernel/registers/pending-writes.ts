@@ -1,11 +1,12 @@
 /** The changes to a map's plain values that go into the next delta. */
+import { dotActor } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { pushTo } from '../../lists.ts'
 import type { Encoder } from '../codec.ts'
-import { writeDot, writeDots } from '../dots.ts'
+import { dotOrder, writeDot, writeDots } from '../dots.ts'
 import { NONE } from '../key-rows.ts'
 import { isPending } from '../seen.ts'
-import type { Site } from '../site.ts'
+import { Stamps } from './stamps.ts'
 import { type WriteBlock, writeSingle, writeWrites } from './write-block.ts'
 import type { WriteTable } from './write-table.ts'
 
@@ -62,7 +63,7 @@ export class PendingWrites {
     this.#keys = []
     this.#rows = []
     // Writes that no other replica can have seen share one dot, so they need no sorting.
-    const block = repeats ? pendingBlock(site, table, new Set(keys)) : blockOf(table, keys, rows)
+    const block = repeats ? pendingBlock(out, table, new Set(keys)) : blockOf(table, keys, rows)
     writeWrites(out, block, time)
     this.#writeRemoved(out, block.keys)
   }
@@ -101,19 +102,25 @@ export class PendingWrites {
 }
 
 /** Collects the writes to `keys` that belong in the next delta, sorted by dot. */
-function pendingBlock(site: Site, table: WriteTable, keys: Iterable<string>): WriteBlock {
+function pendingBlock(out: Encoder, table: WriteTable, keys: Iterable<string>): WriteBlock {
+  const { site } = out
   const found: [key: string, row: number][] = []
   for (const key of keys) {
     for (let row = table.head(key); row !== NONE; row = table.after(row)) {
-      if (isPending(site, table.dotAt(row))) found.push([key, row])
+      const dot = table.dotAt(row)
+      if (isPending(site, dot) || site.isDerived(dotActor(dot))) found.push([key, row])
     }
   }
-  found.sort(([, a], [, b]) => table.dotAt(a) - table.dotAt(b))
-  return blockOf(
-    table,
-    found.map(([key]) => key),
-    found.map(([, row]) => row),
-  )
+  const order = dotOrder(out)
+  found.sort(([, a], [, b]) => order(table.dotAt(a), table.dotAt(b)))
+  const stamps = new Stamps()
+  const numbers = Int32Array.from(found, ([, row]) => {
+    const { dot, time, by } = table.writeAt(row)
+    // Readers ignore the time of a derived write. That of the change stays valid when the change is restamped.
+    return stamps.add(dot, isPending(site, dot) ? time : site.time(), by)
+  })
+  const values = found.map(([, row]) => table.valueAt(row))
+  return { keys: found.map(([key]) => key), stamps: numbers, table: stamps, values }
 }
 
 function blockOf(table: WriteTable, keys: string[], rows: readonly number[]): WriteBlock {

@@ -5,6 +5,7 @@
  *
  * The common case of a single write needs no columns: `1  key  actor  counter  time  replica  value`.
  */
+import { dotActor } from '../../causality/dot.ts'
 import { type JsonValue, readJson, writeJson } from '../../codec/json.ts'
 import type { Reader } from '../../codec/reader.ts'
 import { readTexts, writeTexts } from '../../codec/texts.ts'
@@ -13,7 +14,7 @@ import type { Writer } from '../../codec/writer.ts'
 import * as limits from '../../limits.ts'
 import type { Decoder, Encoder } from '../codec.ts'
 import { type DotColumn, readDotColumn, writeDotColumn } from '../dot-column.ts'
-import { readOwnDot, writeDot } from '../dots.ts'
+import { readDot, writeDot } from '../dots.ts'
 import { Stamps } from './stamps.ts'
 import { readTime, readTimes, type TimeColumn, writeTime } from './times.ts'
 
@@ -135,7 +136,8 @@ export interface SingleWrite {
 export function readSingle(input: Decoder): SingleWrite {
   const { reader } = input
   const key = reader.string(limits.keyBytesMax)
-  const dot = readOwnDot(input)
+  const dot = readDot(input)
+  checkClaimed(input, dot)
   const time = input.site.believed(readTime(reader, input.time))
   const by = reader.string(limits.replicaIdBytesMax)
   return { key, dot, time, by: by === '' ? undefined : by, value: readJson(reader) }
@@ -148,6 +150,7 @@ export function readSingle(input: Decoder): SingleWrite {
 export function readColumns(input: Decoder, count: number): WriteBlock {
   const { reader } = input
   const dots = readDotColumn(input, count)
+  for (const dot of dots.dots) checkClaimed(input, dot)
   const keys = readTexts(reader, count, limits.keyBytesMax)
   checkKeys(reader, keys, dots.counts, input.context !== undefined)
   const times = readTimes(reader, input.time, count)
@@ -155,6 +158,11 @@ export function readColumns(input: Decoder, count: number): WriteBlock {
   const names = readReplicas(reader, count)
   const { stamps, table } = combine(dots, times, names, count)
   return { keys, stamps, table, values: readValues(reader, count) }
+}
+
+/** A write has a dot that the block's header declares, unless it is a member of a converted object. */
+function checkClaimed({ claim, reader, site }: Decoder, dot: number): void {
+  if (!claim.has(dot) && !site.isDerived(dotActor(dot))) reader.invalid('unknown id')
 }
 
 function checkKeys(reader: Reader, keys: readonly string[], counts: readonly number[], ascending: boolean): void {

@@ -31,6 +31,7 @@ export function readAdditions<T extends JsonValue>(input: Decoder): Additions<T>
   if (count === 0) return NO_ADDITIONS
   if (count === 1) return { dots: [readOwnDot(input)], elems: [readJson(reader) as T] }
   const { dots } = readDotColumn(input, count)
+  for (const dot of dots) if (!input.claim.has(dot)) input.reader.invalid('unknown id')
   if (dots.length !== count) reader.invalid('invalid length')
   return { dots, elems: readValues(reader, count) as T[] }
 }

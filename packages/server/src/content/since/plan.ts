@@ -8,6 +8,7 @@ import { Examples } from '../records/examples.ts'
 import { Shape } from '../records/shape.ts'
 import { namesDeleted, namesMoved } from './changed-targets.ts'
 import { editsOf, joined } from './edits.ts'
+import { entersConverted } from './replaced-json.ts'
 import { ScopeSet } from './scope-set.ts'
 import { type Scope, Scopes } from './scopes.ts'
 import { isOutdated, isTransferred } from './transfers.ts'
@@ -95,6 +96,7 @@ class Planner {
       this.#shapes.some(([doc, shape]) => writesDifference(doc, type, op, shape)) ||
       namesDeleted(present, past, type, op) ||
       namesMoved(present, past, type, op) ||
+      entersConverted(present, past, type, op) ||
       scopes.some((scope) => isInUndeleted(present, past, scope))
     )
   }

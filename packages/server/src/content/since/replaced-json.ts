@@ -1,35 +1,60 @@
 /**
- * Finds the JSON edits that a copy would merge badly. A plain array that both sides turn into a list is doubled, of two
+ * Finds the JSON edits whose target others have changed. A copy merges them well if the others have converted a plain
+ * value, because it gives the content the same ids. It merges them badly if they have replaced something: of two
  * assignments the earlier can win, and an edit of a removed element would be dropped instead of refused.
  */
 import { Container, counterpart, type Doc, isSameJson, type JsonValue, OrMap, Rga } from '@joinery/core'
-import { below, type Found, isObject } from '@joinery/core/internal'
+import { below, convertedIndex, type Found, isArray, isConvertedIn, isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
 import { tokensOf } from '../records/pointers.ts'
 import { pointersOf } from '../records/typed-values.ts'
 import { stepOf } from './edits.ts'
 import { innermost, isPatch, targetOf } from './whole-values.ts'
 
+type Fate = 'converted' | 'replaced' | undefined
+
 /** Whether a patch step or merged key uses a plain value or list element that others have replaced. */
-export function entersReplaced(present: Doc, seen: Doc, type: DocumentType, edit: Operation): boolean {
-  if (!isPatch(edit)) return false
+export const entersReplaced = (present: Doc, seen: Doc, type: DocumentType, edit: Operation): boolean =>
+  fatesOf(present, seen, type, edit).includes('replaced')
+
+/** Whether a patch step edits inside a plain value that others have converted, and uses nothing that they replaced. */
+export function entersConverted(present: Doc, seen: Doc, type: DocumentType, edit: Operation): boolean {
+  const fates = (stepOf(edit)?.op ?? 'test') === 'test' ? [] : fatesOf(present, seen, type, edit)
+  return fates.includes('converted') && !fates.includes('replaced')
+}
+
+function fatesOf(present: Doc, seen: Doc, type: DocumentType, edit: Operation): Fate[] {
+  if (!isPatch(edit)) return []
   const step = stepOf(edit)
 
-  const leadsToReplaced = (at: Found, [token, ...rest]: readonly string[], needsElement: boolean): boolean => {
-    if (token === undefined || !(at instanceof Rga || at instanceof OrMap)) return false
+  const fateOf = (at: Found, [token, ...rest]: readonly string[], needsElement: boolean): Fate => {
+    if (token === undefined || !(at instanceof Rga || at instanceof OrMap)) return undefined
     const [now, next] = [counterpart(at, present), below(at, at instanceof Rga ? Number(token) : token)]
-    if (next === undefined) return false
+    if (next === undefined) return undefined
     if (at instanceof Rga) {
-      if ((rest.length > 0 || needsElement) && !hasElement(now, at.idAt(Number(token)))) return true
+      if ((rest.length > 0 || needsElement) && !hasElement(now, at.idAt(Number(token)))) return 'replaced'
     } else if (rest.length > 0 && !(next instanceof Container)) {
       const value = below(now, token)
-      return value instanceof Container || !isSameJson(value, next)
+      if (!(value instanceof Container)) return isSameJson(value, next) ? undefined : 'replaced'
+      return isConvertedIn(value, at, token) && keepsPath(next, value, rest, needsElement) ? 'converted' : 'replaced'
     }
-    return leadsToReplaced(next, rest, needsElement)
+    return fateOf(next, rest, needsElement)
   }
   const map = targetOf(seen, type, edit)
-  if (!step) return leavesOf(innermost(edit).value).some((path) => leadsToReplaced(map, path, false))
-  return pointersOf(step).some((at) => leadsToReplaced(map, tokensOf(at), step.op === 'replace' || at === step.from))
+  if (!step) return leavesOf(innermost(edit).value).map((path) => fateOf(map, path, false))
+  return pointersOf(step).map((at) => fateOf(map, tokensOf(at), step.op === 'replace' || at === step.from))
+}
+
+/** Whether a converted value still has what a path passes through in the plain value. */
+function keepsPath(plain: Found, now: Found, [token, ...rest]: readonly string[], needsElement: boolean): boolean {
+  if (token === undefined) return true
+  if (!(now instanceof Container)) return isSameJson(now, plain as JsonValue)
+  if (!isArray(plain)) return rest.length === 0 || keepsPath(below(plain, token), below(now, token), rest, needsElement)
+  if (!(now instanceof Rga)) return false
+  const element = plain[Number(token)]
+  if (element === undefined || (rest.length === 0 && !needsElement)) return true
+  const index = convertedIndex(now, Number(token))
+  return index !== undefined && keepsPath(element, below(now, index), rest, needsElement)
 }
 
 /** A lookup by id also finds the element that an assignment has put in its place. */
