@@ -50,6 +50,18 @@ test.each([
   expect(ann?.toJSON().notes).toMatch(/^Pay (300 150|150 300) euros$/)
 })
 
+test('a word that its author and another person both retype shows once', () => {
+  const ann = bound('ann')
+  ann.type('Bring teh cake')
+  const ben = bound('ben', ann.doc.snapshot())
+  for (const { area, type } of [ann, ben]) {
+    area.setSelectionRange(9, 9)
+    type('\b\b\bthe')
+  }
+  ben.doc.apply(ann.doc.snapshot())
+  expect(ben.doc.toJSON().notes).toBe('Bring the cake')
+})
+
 test("the browser's undo reverts only its own field", () => {
   const { doc, press, type } = bound('ann')
   type('a')

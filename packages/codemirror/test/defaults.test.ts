@@ -37,6 +37,16 @@ test('two numbers that are typed over one stay apart', async () => {
   await expect.poll(() => `${ann.view.state.doc}`).toMatch(/^Pay (300 150|150 300) euros$/)
 })
 
+test('a number that two people type over one shows once, and can be deleted', async () => {
+  const [ann, ben] = [await open('ann'), await open('ben')]
+  for (const { view } of [ann, ben]) view.dispatch({ changes: { from: 4, to: 7, insert: '300' } })
+  ben.view.dispatch({ changes: { from: 13, insert: '!' } })
+  ann.doc.apply(ben.doc.snapshot())
+  await expect.poll(() => `${ann.view.state.doc}`).toBe('Pay 300 euros!')
+  ann.view.dispatch({ changes: { from: 4, to: 8 } })
+  expect([`${ann.view.state.doc}`, `${ann.doc.root.notes}`]).toEqual(['Pay euros!', 'Pay euros!'])
+})
+
 test('the undo key reverts only its own field', async () => {
   const { doc, view } = await open('ann')
   view.dispatch({ changes: { from: 0, to: 4 } })

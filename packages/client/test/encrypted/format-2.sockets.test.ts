@@ -1,6 +1,6 @@
 // Integration test: key exchanges.
 
-import { defineSchema, list, purgeExpired, struct, text } from '@joinery/core'
+import { defineSchema, json, list, purgeExpired, struct, text } from '@joinery/core'
 import { expect, test, vi } from 'vitest'
 import { keepFormat1 } from '../../../core/test/migrations/format-1.ts'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
@@ -27,6 +27,23 @@ test('undo keeps a concurrent edit', async () => {
   b.change(({ rows }) => rows.get(0)?.note.append('!'))
   for (const doc of [a, b])
     await expect.poll(() => doc.root.rows.toJSON({ ids: true })).toEqual([{ id, note: 'Leaks!' }])
+})
+
+test('two first edits of a JSON string and two equal corrections show once', async () => {
+  const at = await startPeople()
+  const laptop = await startDevice(at, 'ann')
+  const phone = await addDevice(at, 'ann', laptop)
+  const withJson = defineSchema({ data: json(), notes: text() })
+  const a = laptop.client.open(ID, withJson)
+  await a.ready
+  a.change(({ data, notes }) => [data.set(['s'], 'b'), notes.set('teh cake')])
+  await a.saved()
+  const b = phone.client.open(ID, withJson)
+  await expect.poll(() => b.toJSON().notes).toBe('teh cake')
+
+  a.change(({ data, notes }) => [data.text(['s']).insert(0, 'a'), notes.set('the cake')])
+  b.change(({ data, notes }) => [data.text(['s']).append('c'), notes.set('the cake')])
+  for (const doc of [a, b]) await expect.poll(() => doc.toJSON()).toEqual({ data: { s: 'abc' }, notes: 'the cake' })
 })
 
 test.each([1, 2] as const)('only format 1 looks for edits to forward to a copy (format %i)', async (format) => {

@@ -1,14 +1,15 @@
 /** A text. It tells `Spacing` about its edits, and writes separators around each word that replaces another. */
 
-import { dotActor, packDot } from '../causality/dot.ts'
+import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isWellFormed } from '../codec/utf8.ts'
 import { rewriteText } from '../diff/text.ts'
 import { needsSpace } from '../diff/words.ts'
-import { candidatesIn, kindOf, REMOVED } from '../format-2/separators.ts'
+import type { Range } from '../format-2/marks.ts'
+import { candidatesIn, kindOf, type Link, lastOwnId, skipCovering, writeCovering } from '../format-2/separators.ts'
 import { Spacing } from '../format-2/spacing.ts'
 import type { Decoder, Encoder, Inverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { formatElementId, formatElementIds } from '../kernel/lists/element-id.ts'
+import { findElementId, formatElementId, formatElementIds } from '../kernel/lists/element-id.ts'
 import type { Ids } from '../kernel/lists/runs.ts'
 import { revertSequence } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
@@ -43,6 +44,9 @@ export class Text extends TextContent {
   #deleted: number | undefined
   /** The first dot of the change that deleted it. */
   #deletedIn = 0
+  /** The first unit of the range that successive deletions have removed, and its position. */
+  #replaced: number | undefined
+  #replacedAt = 0
 
   /** Replaces the whole text. In a document, only the changed words are written. */
   override set(text: string): void {
@@ -61,30 +65,33 @@ export class Text extends TextContent {
   /** @internal */
   protected override [$.insertContent](position: number, content: string, offset: number, count: number): void {
     base[$.insertContent].call(this, position, content, offset, count)
-    this.#spacing?.edited(position)
-    this.#spacing?.edited(position + count)
+    this.#spacing?.inserted(position, count)
   }
 
   /** @internal */
   protected override [$.deleteContent](position: number, count: number): void {
     base[$.deleteContent].call(this, position, count)
-    this.#spacing?.edited(position)
+    this.#spacing?.deleted(position)
   }
 
   /** @internal */
   protected override [$.arriveHidden](ids: Ids): void {
     super[$.arriveHidden](ids)
+    this.#spacing?.rivals.changed(packDot(ids.actor, ids.counter))
     const { parentActor, parentCounter, side } = this[$.sequence].placementOf(ids.actor, ids.counter)
     if (side === LEFT) this.#parents = added(this.#parents, packDot(parentActor, parentCounter))
   }
 
   /** @internal */
   override [$.read](input: Decoder, isOpening?: boolean): Apply {
-    const isDeferred = input.lazy && this.isBottom()
-    const apply = super[$.read](input, isOpening)
-    if (isDeferred) return apply
+    const isLoading = input.lazy && this.isBottom()
+    // The content of a state includes covered words, which only its ids reveal.
+    const covers = skipCovering(input)
+    const apply = super[$.read](input, isOpening || (isLoading && covers))
+    if (isLoading && !covers) return apply
     const { context, format } = input
     return () => {
+      if (context) this.#spacing?.uncover()
       if (this.#spacing) this.#spacing.merging(apply)
       else apply()
       const sequence = this[$.sequence]
@@ -97,6 +104,31 @@ export class Text extends TextContent {
   }
 
   /** @internal */
+  override [$.writeState](out: Encoder): void {
+    if (this[$.sequence] && this.#spacing?.rivals.coversAny) {
+      writeCovering(out)
+      this.#spacing.uncovered(() => super[$.writeState](out))
+    } else super[$.writeState](out)
+  }
+
+  /** @internal */
+  protected override [$.uncover](range: Range): void {
+    this.#spacing?.uncover(range)
+  }
+
+  /** @internal */
+  protected override [$.hide](actor: number, counter: number, count: number): void {
+    this.#spacing?.rivals.hiding({ first: packDot(actor, counter), count })
+    base[$.hide].call(this, actor, counter, count)
+  }
+
+  /** @internal */
+  protected override [$.bury](actor: number, counter: number, count: number): void {
+    this.#spacing?.uncover({ first: packDot(actor, counter), count })
+    super[$.bury](actor, counter, count)
+  }
+
+  /** @internal */
   override [$.joinPlain](input: Decoder): boolean {
     return this.#spacing
       ? this.#merged(this.#spacing, () => base[$.joinPlain].call(this, input))
@@ -106,9 +138,18 @@ export class Text extends TextContent {
   /** @internal */
   override [$.revert](inverse: Inverse): void {
     // Undo can be the first use of a loaded text, whose separators are found when its ids are decoded.
-    if (this[$.sequence] && this.#spacing) this.#merged(this.#spacing, () => revertSequence(this, inverse))
+    if (this[$.sequence] && this.#spacing) this.#merged(this.#spacing, () => this.#revertCovered(inverse))
     else revertSequence(this, inverse)
     this.#deleted = undefined
+  }
+
+  #revertCovered(inverse: Inverse): void {
+    const [does, id, count] = inverse as readonly [string, string, number]
+    const first =
+      does === 'delete' && this.#spacing?.rivals.coversAny ? findElementId(this[$.place].site, id) : undefined
+    for (let i = 0; first !== undefined && i < count; i += 1)
+      this[$.uncover]({ first: this[$.standIn](first + i), count: 1 })
+    revertSequence(this, inverse)
   }
 
   #merged<R>(known: Spacing, merge: () => R): R {
@@ -120,12 +161,15 @@ export class Text extends TextContent {
   /** @internal */
   override [$.writePending](out: Encoder): void {
     base[$.writePending].call(this, out)
-    this.#spacing?.refresh()
+    this.#spacing?.refresh(true)
   }
 
   #spaced(): Spacing {
-    this.#spacing ??= new Spacing(this, () => {
-      this.inserted = true
+    this.#spacing ??= new Spacing(this, {
+      onWrite: () => {
+        this.inserted = true
+      },
+      forget: ({ first, count }) => base[$.forget].call(this, dotActor(first), dotCounter(first), count),
     })
     return this.#spacing
   }
@@ -133,20 +177,40 @@ export class Text extends TextContent {
   override insert(position: number, text: string): void {
     // A program's edits of a plain text write no separators, which would make source code a quarter larger.
     if (this.observer || this[$.place].site.observes) this[$.insertTyped](position, text)
-    else super.insert(position, text)
+    else this.#insertPlain(position, text)
+  }
+
+  #insertPlain(position: number, text: string): void {
+    const behind = this.#spacing?.rivals.coversAny ? this.#placeFor(position, text) : undefined
+    if (behind === undefined) super.insert(position, text)
+    else super[$.insertBehind](behind, text)
+  }
+
+  /** Returns the id behind which text belongs that is typed at the end of a word that covers others. */
+  #placeFor(position: number, text: string): string | undefined {
+    if (!this.#isInsertion(position, text) || position === 0) return undefined
+    const behind = this.#spacing?.placeFor(position, text)
+    return behind === undefined ? behind : formatElementId(this[$.place].site, behind)
+  }
+
+  #isInsertion(position: number, text: string): boolean {
+    return position >>> 0 === position && position <= this.length && text !== '' && isWellFormed(text)
   }
 
   /** Like `insert`, but keeps a word that replaces another apart from concurrent replacements. @internal */
   [$.insertTyped](position: number, text: string): void {
-    if (text === '' || !this.#mayReplace() || !this.#replacesWord(position, text)) super.insert(position, text)
-    else this.#insertSeparated(position > 0 ? unitAt(this, position - 1) : undefined, text)
+    const link = text !== '' && this.#mayReplace() && this.#replacement(position, text)
+    if (link === false) this.#insertPlain(position, text)
+    else this.#insertSeparated(position > 0 ? unitAt(this, position - 1) : undefined, text, link)
   }
 
   /** @internal */
   override [$.insertBehind](id: string | undefined, text: string): number {
     const behind = id === undefined ? id : this[$.known](id)
-    const isSeparated = this.#mayReplace() && this.#replacesWord(positionAfter(this, behind), text)
-    return isSeparated ? this.#insertSeparated(behind, text) : super[$.insertBehind](id, text)
+    const link = this.#mayReplace() && this.#replacement(positionAfter(this, behind), text)
+    if (link !== false) return this.#insertSeparated(behind, text, link)
+    const isShown = this.#spacing?.rivals.coversAny && behind !== undefined && this[$.shownAt](behind) !== undefined
+    return super[$.insertBehind]((isShown && this.#placeFor(positionAfter(this, behind), text)) || id, text)
   }
 
   /** Repeats an insertion with separators if it had them, or would join a word. Otherwise undefined. @internal */
@@ -165,52 +229,73 @@ export class Text extends TextContent {
     return this.#deleted !== undefined || this[$.place].site.observes !== undefined
   }
 
-  #replacesWord(position: number, text: string): boolean {
+  /** Returns false if an insertion replaces nothing. Otherwise returns what it replaces, if that is known. */
+  #replacement(position: number, text: string): Link | undefined | false {
     const { site } = this[$.place]
     const deleted = this.#deleted
     this.#deleted = undefined
-    if (site.format !== 2 || position >>> 0 !== position || position > this.length) return false
+    if (site.format !== 2 || !this.#isInsertion(position, text) || text.trim() === '') return false
+    if (isReproducible(this)) return false
+    const link = deleted !== undefined && sideOf(this, deleted, false) === position && this.#linkAt(position, deleted)
     // A request that was based on an earlier version may find its word replaced already.
-    const isLate = site.observes && this.#spacing?.at(position).some((unit) => !sees(site, unit))
-    const replaces = isLate || (deleted !== undefined && this.#wasWordAt(position, deleted))
-    return replaces && isWellFormed(text) && text.trim() !== '' && !isReproducible(this)
+    const unseen = site.observes && link === false && this.#spacing?.at(position).find((unit) => !sees(site, unit))
+    return unseen ? this.#spacing?.linkLike(unseen) : link
   }
 
-  #wasWordAt(position: number, deleted: number): boolean {
+  #linkAt(position: number, deleted: number): Link | undefined | false {
+    const isInWord = needsSpace(this.slice(Math.max(0, position - 1), position + 1))
+    if (!this.#isRetyping(position, deleted)) {
+      const first = this.#replaced ?? deleted
+      return { replaced: sideOf(this, first, false) === position ? first : deleted, isInWord }
+    }
+    const opening = isInWord ? undefined : this.#spacing?.openingAt(position)
+    return opening !== undefined && this.#spacing?.linkLike(opening)
+  }
+
+  /** Erasing what one has just typed is frequent, and needs no separators: anyone else who replaces it has them. */
+  #isRetyping(position: number, deleted: number): boolean {
     const { site } = this[$.place]
-    // Erasing and retyping one's own word is frequent, and needs no separators: anyone else who replaces it has them.
-    const isCorrection = dotActor(deleted) === SELF && (this.#deletedIn !== site.first || isPending(site, deleted))
-    if (isCorrection && !this.#spacing) return false
-    if (needsSpace(this.slice(Math.max(0, position - 1), position + 1))) return false
-    return sideOf(this, deleted, false) === position && (!isCorrection || this.#spacing?.opensAt(position) === true)
+    if (dotActor(deleted) !== SELF) return false
+    if (this.#deletedIn === site.first) return isPending(site, deleted)
+    return sideOf(this, lastOwnId(this[$.sequence]) as number, true) === position
   }
 
-  #insertSeparated(behind: number | undefined, text: string): number {
+  #insertSeparated(behind: number | undefined, text: string, link?: Link): number {
     this[$.touch]()
-    return super[$.insertBehind](formatElementId(this[$.place].site, this.#spaced().addPair(behind)), text)
+    return super[$.insertBehind](formatElementId(this[$.place].site, this.#spaced().addPair(behind, link)), text)
   }
 
   /** @internal */
   protected override [$.deleteRange](position: number, count: number): void {
     if (this.#spacing && !isReproducible(this)) this.#spacing.replaceSpaces(position, count)
+    this.#beforeDeletion(position)
     base[$.deleteRange].call(this, position, count)
   }
 
   /** @internal */
   protected override [$.removeElement](unit: number): void {
-    if (this.#spacing && !isReproducible(this)) this.#spacing.replaceSpaces(this[$.shownAt](unit) as number, 1)
+    const position = this[$.shownAt](unit) as number
+    if (this.#spacing && !isReproducible(this)) this.#spacing.replaceSpaces(position, 1)
+    this.#beforeDeletion(position)
     super[$.removeElement](unit)
+  }
+
+  #beforeDeletion(position: number): void {
+    if (this.#deleted === undefined || position !== this.#replacedAt) this.#replaced = undefined
+    this.#replacedAt = position
   }
 
   /** @internal */
   protected override [$.forget](actor: number, counter: number, count: number): void {
     const unit = packDot(actor, counter)
+    this.#spacing?.rivals.changed(unit)
     if (this.#spacing?.has(unit)) {
-      this.#spacing.raise(unit, REMOVED)
+      this.#spacing.remove(unit)
       return
     }
     base[$.forget].call(this, actor, counter, count)
     this.#deleted = unit
+    this.#replaced ??= unit
     this.#deletedIn = this[$.place].site.first
   }
 }

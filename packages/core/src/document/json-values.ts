@@ -158,7 +158,10 @@ export class Json<T extends object = JsonObject> extends Handle {
     const parent = this.#open(path.slice(0, -1))
     if (!isMap(parent)) misplaced(path.slice(0, -1), 'an object for the text')
     const key = `${path.at(-1)}`
-    return found === undefined ? replaceMember(parent, key, TEXT) : unfoldText(parent, key, found)
+    // Converting the parent may have brought back a text that undo had hidden.
+    const member = below(parent, key)
+    if (typeof member === 'string') return unfoldText(parent, key, member)
+    return (member as Text | undefined) ?? replaceMember(parent, key, TEXT)
   }
 
   /** Returns the concurrently written values that lost to the current value of a key. */

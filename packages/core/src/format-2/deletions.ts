@@ -66,6 +66,11 @@ export class Deletions {
     return this.#marks
   }
 
+  /** Call before hiding ids that are not deleted, which a loaded row would otherwise be taken to mark. */
+  index(): void {
+    this.#table()
+  }
+
   #order(): Order {
     return { sequence: this.#host[$.sequence], moves: this.#host[$.moves] }
   }
@@ -120,7 +125,9 @@ export class Deletions {
       content,
       site.mark(),
     )
-    if (this.show(run)) noteInverse(this.#host, 'delete', formatElementId(site, run.first), run.count)
+    this.show(run)
+    // Even if another deletion still hides the ids: that may be undone before this one is redone.
+    noteInverse(this.#host, 'delete', formatElementId(site, run.first), run.count)
   }
 
   #raise(piece: Piece, actors: readonly number[], content: Content | undefined, shownBy?: number): void {
@@ -238,9 +245,9 @@ export class Deletions {
       .filter(({ mark }) => !hides(mark))
   }
 
-  /** Shows the ids in a range whose deletions are all cancelled. Returns whether there were any. */
-  show(range: Range): boolean {
-    if (!this.#hasRestored) return false
+  /** Shows the ids in a range whose deletions are all cancelled. */
+  show(range: Range): void {
+    if (!this.#hasRestored) return
     const order = this.#order()
     const { length } = order.sequence
     for (const run of this.#table().pieces(range)) {
@@ -250,10 +257,8 @@ export class Deletions {
         this.#host[$.insertContent](index, run.content as Content, elements.first - run.first, elements.count)
       }
     }
-    if (order.sequence.length === length) return false
     // Formats that are anchored to these ids must be placed again.
-    this.#host[$.copiesChanged]()
-    return true
+    if (order.sequence.length > length) this.#host[$.copiesChanged]()
   }
 
   writePending(out: Encoder): void {

@@ -4,7 +4,9 @@
  * insertions never produce: see docs/protocol/format-2.md.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import type { Decoder, Encoder } from '../kernel/codec.ts'
 import { SELF, type Site } from '../kernel/site.ts'
+import { dotCounterMax } from '../limits.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import { CHILDREN, LEFT, ROOT } from '../sequence/spans.ts'
 
@@ -34,6 +36,64 @@ export function kindOf(sequence: Sequence, unit: number): 'closing' | 'single' |
   return children.includes(unit + 3) ? 'single' : undefined
 }
 
+/** What a pair has replaced. */
+export interface Link {
+  /** The first unit of the replaced text. */
+  readonly replaced: number
+  /** Whether that was a part of a word. Such a pair has no spaces. */
+  readonly isInWord: boolean
+}
+
+/** Up to this distance from the pair's parent, a link fits into the byte that holds the length of a run. */
+const NEAR_MAX = 60
+
+function parentOf(sequence: Sequence, unit: number): number {
+  const { parentActor, parentCounter } = sequence.placementOf(dotActor(unit), dotCounter(unit))
+  return packDot(parentActor, parentCounter)
+}
+
+/** Makes a new deleted id the closing separator of a pair. */
+export function addPairTo(site: Site, sequence: Sequence, closing: number, link: Link | undefined): void {
+  const distance = link ? parentOf(sequence, closing) - link.replaced : -1
+  const isNear = distance >= 0 && distance <= NEAR_MAX
+  const inWord = link?.isInWord ? 1 : 0
+  addChild(site, sequence, closing, 1)
+  addChild(site, sequence, closing, isNear ? 2 + 2 * distance + inWord : 1)
+  if (link && !isNear) addChild(site, sequence, link.replaced, 1 + inWord)
+}
+
+export function linkOf(sequence: Sequence, closing: number): Link | undefined {
+  const { spans, ids } = sequence.inspect().tree
+  const [actor, counter] = [dotActor(closing), dotCounter(closing)]
+  const near = spans.count(ids.floor(actor, counter + 2)) - 2
+  if (near >= 0) return { replaced: parentOf(sequence, closing) - (near >>> 1), isInWord: near % 2 === 1 }
+  if (!sequence.has(actor, counter + 3) || sequence.placementOf(actor, counter + 3).side !== LEFT) return undefined
+  const replaced = parentOf(sequence, closing + 3)
+  const isOwn = replaced >= closing && replaced <= closing + 2
+  return isOwn ? undefined : { replaced, isInWord: sequence.hasAll(actor, counter + 3, 2) }
+}
+
+/** Begins the state of a text that covers a replacement. As a sequence, these bytes would be invalid. */
+const COVERING = [1, 0, 0]
+
+export function writeCovering({ writer }: Encoder): void {
+  for (const byte of COVERING) writer.byte(byte)
+}
+
+/** Skips those bytes, and returns whether they were there. */
+export function skipCovering({ reader, context, format }: Decoder): boolean {
+  const covers = !!context && format === 2 && COVERING.every((byte, i) => reader.bytes[reader.at + i] === byte)
+  if (covers) reader.skip(COVERING.length)
+  return covers
+}
+
+/** Returns the latest id of the local actor in a sequence, if it has any. */
+export function lastOwnId(sequence: Sequence): number | undefined {
+  const { spans, ids } = sequence.inspect().tree
+  const row = ids.floor(SELF, dotCounterMax)
+  return spans.actor(row) === SELF ? spans.counter(row) + spans.count(row) - 1 : undefined
+}
+
 /** Returns the units with several left children, which include all closing and single separators. O(runs). */
 export function candidatesIn(sequence: Sequence): number[] {
   const { spans } = sequence.inspect().tree
@@ -48,9 +108,9 @@ function stateOf(sequence: Sequence, separator: number): number {
   return children.reduce((state, child) => Math.max(state, countOf(children, dotActor(child))), AUTOMATIC)
 }
 
-/** Gives a separator a left child: a run of `count` deleted ids. */
-export function addChild(site: Site, sequence: Sequence, separator: number, count: number): void {
-  const placement = { parentActor: dotActor(separator), parentCounter: dotCounter(separator), side: LEFT } as const
+/** Gives a unit a left child: a run of `count` deleted ids. */
+export function addChild(site: Site, sequence: Sequence, unit: number, count: number): void {
+  const placement = { parentActor: dotActor(unit), parentCounter: dotCounter(unit), side: LEFT } as const
   sequence.integrate(SELF, site.dots(count), count, placement, true)
 }
 

@@ -1,6 +1,7 @@
 /**
  * Keeps the visibility of a text's separators up to date. Merging and undo show or hide them. Any other local edit must
  * give exactly the text that its author asked for, so it pins or removes the separators that would change.
+ * `Rivals` does the same for equal replacements, which decide what the separators stand between.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { TextContent } from '../containers/text-content.ts'
@@ -10,10 +11,15 @@ import * as $ from '../kernel/members.ts'
 import { sees } from '../kernel/seen.ts'
 import { hiddenAt, unitAt } from '../rich/units.ts'
 import { showElements } from './elements.ts'
+import type { Range } from './marks.ts'
+import { Rivals, type RivalsHost } from './rivals.ts'
 import {
   AUTOMATIC,
   addChild,
+  addPairTo,
   kindOf,
+  type Link,
+  linkOf,
   type Pairs,
   PINNED,
   REMOVED,
@@ -22,18 +28,21 @@ import {
   shownAmong,
 } from './separators.ts'
 
+type Activity = 'editing' | 'merging' | 'refreshing'
+
 export class Spacing {
   readonly #text: TextContent
   readonly #pairs: Pairs = new Map()
   readonly #onWrite: () => void
+  readonly rivals: Rivals
   /** Separators whose surroundings have changed. */
   readonly #stale = new Set<number>()
-  #activity: 'editing' | 'merging' | 'refreshing' = 'editing'
+  #activity: Activity = 'editing'
 
-  /** @param onWrite called when tombstones are added to the change in progress. */
-  constructor(text: TextContent, onWrite: () => void) {
+  constructor(text: TextContent, host: Omit<RivalsHost, 'isSeparator'>) {
     this.#text = text
-    this.#onWrite = onWrite
+    this.#onWrite = host.onWrite
+    this.rivals = new Rivals(text, { ...host, isSeparator: (unit) => this.has(unit) })
   }
 
   has(unit: number): boolean {
@@ -46,15 +55,43 @@ export class Spacing {
     return separatorsAfter(this.#pairs, this.#text[$.sequence], start > 0 ? unitAt(this.#text, start - 1) : undefined)
   }
 
-  /** Whether the first separator at a position is an opening one. */
-  opensAt(position: number): boolean {
+  /** Returns the first separator at a position if it is an opening one. */
+  openingAt(position: number): number | undefined {
     const [first = 0] = this.at(position)
-    return this.#pairs.get(first) === first - 1
+    return this.#pairs.get(first) === first - 1 ? first : undefined
   }
 
   /** Inserts a pair after a unit, or at the start. Returns its opening separator. */
-  addPair(behind: number | undefined): number {
-    return this.#add(behind, 'closing') + 1
+  addPair(behind: number | undefined, link?: Link): number {
+    return this.#add(behind, 'closing', link) + 1
+  }
+
+  /** Returns the link for a pair that replaces the same unit as the pair of a separator. */
+  linkLike(separator: number): Link | undefined {
+    const replaced = this.rivals.replacedBy(this.#closingOf(separator))
+    return replaced === undefined ? undefined : { replaced, isInWord: false }
+  }
+
+  /** Prepares for typing at a position. Returns the id behind which the text belongs, if that is special. */
+  placeFor(position: number, typed: string): number | undefined {
+    const isApart = (at: number): boolean => {
+      const unit = at < 0 ? '' : this.#text.slice(at, at + 1)
+      return !needsSpace(unit) && !(unit === ' ' && this.has(unitAt(this.#text, at)))
+    }
+    const continues = (start: number): boolean => needsSpace(typed.charAt(0)) && isApart(start - 1) && isApart(position)
+    const behind = this.rivals.placeFor(position, continues)
+    this.refresh()
+    return behind
+  }
+
+  /** Shows the covered units in a range, or all of them, until the next `refresh`. */
+  uncover(range?: Range): void {
+    if (this.rivals.coversAny) this.merging(() => this.rivals.uncover(range))
+  }
+
+  /** Runs `read` on the text without covering. */
+  uncovered(read: () => void): void {
+    this.#during('refreshing', () => this.rivals.uncovered(read))
   }
 
   /**
@@ -71,26 +108,42 @@ export class Spacing {
     }
   }
 
-  #add(behind: number | undefined, kind: 'closing' | 'single'): number {
+  #add(behind: number | undefined, kind: 'closing' | 'single', link?: Link): number {
     const text = this.#text
     const { site } = text[$.place]
     const unit = site.dots(1)
     text[$.sequence].delete(text[$.insertSlotsBehind](behind, unit, 1), 1, () => {})
     if (kind === 'single') addChild(site, text[$.sequence], unit, 2)
-    this.raise(unit, AUTOMATIC)
+    else addPairTo(site, text[$.sequence], unit, link)
+    this.#raise(unit, AUTOMATIC)
+    if (link) this.rivals.changed(site.last)
     this.#note(unit)
     return unit
   }
 
   #note(unit: number): void {
     const kind = kindOf(this.#text[$.sequence], unit)
-    if (kind === 'closing') this.#pairs.set(unit, unit + 1).set(unit + 1, unit)
+    const link = kind === 'closing' ? linkOf(this.#text[$.sequence], unit) : undefined
+    if (link) this.rivals.note(unit, link.replaced)
+    if (kind === 'closing' && !link?.isInWord) this.#pairs.set(unit, unit + 1).set(unit + 1, unit)
     else if (kind === 'single') this.#pairs.set(unit, undefined)
   }
 
-  raise(separator: number, state: number): void {
+  /** Removes a separator, and those on the same side of the copies that may take the place of its word. */
+  remove(separator: number): void {
+    const pair = this.#closingOf(separator)
+    const pairs = [pair, ...this.rivals.copiesOf(pair)].filter((each) => this.has(each))
+    for (const each of pairs) this.#raise(each + separator - pair, REMOVED)
+  }
+
+  #closingOf(separator: number): number {
+    return Math.min(separator, this.#pairs.get(separator) ?? separator)
+  }
+
+  #raise(separator: number, state: number): void {
     raiseState(this.#text[$.place].site, this.#text[$.sequence], separator, state)
     this.#onWrite()
+    this.rivals.changed(separator)
   }
 
   /** Takes note of received units that may be new separators, or have a new state. */
@@ -104,16 +157,34 @@ export class Spacing {
 
   /** Runs a merge or an undo. Call `refresh` or `receive` afterwards. */
   merging<R>(run: () => R): R {
-    this.#activity = 'merging'
+    return this.#during('merging', run)
+  }
+
+  #during<R>(activity: Activity, run: () => R): R {
+    const former = this.#activity
+    this.#activity = activity
     try {
       return run()
     } finally {
-      this.#activity = 'editing'
+      this.#activity = former
     }
   }
 
-  /** Call when the unit before or after a position has changed. */
-  edited(position: number): void {
+  /** Call after `count` units were inserted at a position. */
+  inserted(position: number, count: number): void {
+    this.rivals.inserted(position)
+    this.#edited(position)
+    this.#edited(position + count)
+    if (this.#activity === 'editing') this.rivals.preserve('insertion')
+  }
+
+  /** Call after units were deleted at a position. */
+  deleted(position: number): void {
+    this.#edited(position)
+    if (this.#activity === 'editing') this.rivals.preserve('deletion')
+  }
+
+  #edited(position: number): void {
     if (this.#activity === 'refreshing' || (position > 0 && this.#text[$.sequence].stretchAt(position - 1) > 1)) return
     const [start, end] = this.#around(position)
     if (start === end && !this.#isInWord(start, end)) return
@@ -127,12 +198,14 @@ export class Spacing {
   #preserve(position: number): void {
     const { site } = this.#text[$.place]
     const outdated = (): number[] => this.#outdatedAt(position).filter((each) => sees(site, each))
-    for (const separator of outdated()) if (this.#isShown(separator)) this.raise(separator, PINNED)
+    for (const separator of outdated()) if (this.#isShown(separator)) this.#raise(separator, PINNED)
     const exposed = (): number | undefined => outdated().find((each) => !this.#isShown(each))
-    for (let next = exposed(); next !== undefined; next = exposed()) this.raise(next, REMOVED)
+    for (let next = exposed(); next !== undefined; next = exposed()) this.remove(next)
   }
 
-  refresh(): void {
+  /** @param isWritten whether the change in progress has been encoded. */
+  refresh(isWritten = false): void {
+    if (this.rivals.isStale) this.#refreshRivals(isWritten)
     if (this.#stale.size === 0) return
     const sequence = this.#text[$.sequence]
     const positions = new Set(Array.from(this.#stale, (unit) => sequence.positionOf(dotActor(unit), dotCounter(unit))))
@@ -142,8 +215,13 @@ export class Spacing {
     this.#activity = 'editing'
   }
 
+  #refreshRivals(isWritten: boolean): void {
+    this.merging(() => this.rivals.refresh(isWritten))
+  }
+
   #toggle(separator: number): void {
     const text = this.#text
+    text[$.deletions]?.index()
     if (this.#isShown(separator)) text[$.hide](dotActor(separator), dotCounter(separator), 1)
     else {
       const order = { sequence: text[$.sequence], moves: undefined }

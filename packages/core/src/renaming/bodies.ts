@@ -1,6 +1,8 @@
 /** Re-encodes each container of a snapshot with renamed dots. See docs/protocol/format.md for the format. */
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { type JsonValue, writeJson } from '../codec/json.ts'
+import { skipCovering, writeCovering } from '../format-2/separators.ts'
 import { Encoder, unknownTypes } from '../kernel/codec.ts'
 import { dotOrder, readDot, readDots, writeDot, writeDots } from '../kernel/dots.ts'
 import { readMoves, writeMoves } from '../kernel/lists/move-codec.ts'
@@ -195,6 +197,7 @@ function copySlot(it: Copying): void {
 
 /** Copies a list or a text. */
 function copyList(it: Copying, tag: number): void {
+  if (tag === tags.text && skipCovering(it.input)) writeCovering(it.out)
   const sequence = copySequence(it, tag)
   const moves = tag === tags.rga ? copyElements(it) : []
   if (sequence !== undefined) it.extensions.copyList(it, tag, sequence, moves)

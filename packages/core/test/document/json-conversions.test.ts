@@ -1,8 +1,8 @@
 import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'
 import { authors } from '../../src/authors.ts'
-import { restampChanges } from '../../src/document/restamp.ts'
-import { defineSchema, type Json, type JsonValue, json, type OrMap, purge } from '../../src/index.ts'
+import { restampChanges, rewriteChange } from '../../src/document/restamp.ts'
+import { defineSchema, type Json, type JsonValue, json, type OrMap, openChange, purge } from '../../src/index.ts'
 import { team, transfers, type User } from '../format-2/users.ts'
 
 const schema = defineSchema({ data: json() })
@@ -105,6 +105,15 @@ describe.each(transfers)('by %s', (by) => {
     expect(merged()).toBe('abc')
   })
 
+  test('so does one in an object, also after redo', () => {
+    const { ann, ben, merged } = holding({ s: 'b' }, by)
+    ann.edit(({ data }) => data.text(['it', 's']).insert(0, 'x'))
+    for (const action of ['undo', 'redo', 'undo'] as const) ann[action]()
+    ann.edit(({ data }) => data.text(['it', 's']).insert(0, 'a'))
+    ben.edit(({ data }) => data.text(['it', 's']).append('c'))
+    expect(merged()).toEqual({ s: 'abc' })
+  })
+
   test('an equal value that is written later is converted anew', () => {
     const { ann, ben, merged } = holding('ab', by)
     ann.edit(({ data }) => data.text(['it']).delete(0, 1))
@@ -121,6 +130,21 @@ test('undo goes back beyond a conversion', () => {
   ann.edit(({ data }) => data.set(['it'], 'new'))
   ann.edit(({ data }) => data.text(['it']).append('!'))
   expect([1, 2].map(() => ann.undo() && ann.doc.root.data.get(['it']))).toEqual(['new', 'old'])
+})
+
+test('a container that lost to a later plain value does not return with the next one', () => {
+  const edits: [Edit, JsonValue][] = [
+    [(data) => data.push(['it'], 3), [2, 3]],
+    [(data) => [data.set(['it'], 0), data.set(['it'], [3])], [3]],
+  ]
+  for (const [edit, expected] of edits) {
+    const { ann, ben, merged } = holding([])
+    ann.edit(({ data }) => data.push(['it'], 1))
+    put(ben, 'it', [2])
+    expect(merged()).toEqual([2])
+    ann.edit(({ data }) => edit(data))
+    expect(merged()).toEqual(expected)
+  }
 })
 
 test('a converted string keeps its author, and the version has only those who made changes', () => {
@@ -149,6 +173,18 @@ test('a conversion that fails leaves no trace, and one that is restamped still m
   cem.doc.apply(ben.edit(({ data }) => data.set(['it', 'd'], 4)) as Uint8Array)
   ben.doc.apply(earlier)
   expect(ben.doc.snapshot()).toEqual(cem.doc.snapshot())
+})
+
+test('a derived actor cannot make changes', () => {
+  const { ann, ben } = holding('ab')
+  const change = ann.edit(({ data }) => data.text(['it']).append('c')) as Uint8Array
+  const { actors, header, ...rest } = openChange(change)
+  const derived = actors.filter((actor) => actor.startsWith('joinery:value:'))
+  const authored = rewriteChange(
+    { ...rest, header, actors: [...derived, ...actors.filter((actor) => actor !== derived[0])] },
+    {},
+  )
+  expect(() => ben.doc.apply(authored)).toThrow('invalid actor id')
 })
 
 const seeds = Array.from({ length: historyRuns / 2 }, (_, i) => historySeed + i)
@@ -181,7 +217,7 @@ test('after random first edits, a value has what was added and lacks what was de
       })
     }
     for (const [kind, parts] of Object.entries(partsOf(merged())))
-      expect(parts.sort(), `seed ${seed}, ${kind}`).toEqual([...expected[kind as 'text']].sort())
+      expect(parts.toSorted(), `seed ${seed}, ${kind}`).toEqual([...expected[kind as 'text']].sort())
   }
 })
 

@@ -1,10 +1,10 @@
 /** The vectors of docs/protocol/format-2.md. A difference is a new format. `JOINERY_UPDATE_GOLDEN=1` writes them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { Doc, type JsonValue, purge, purgeExpired } from '../../src/index.ts'
+import { Doc, type JsonValue, type OrMap, purge, purgeExpired } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { hex } from '../fuzz/harness.ts'
-import { holders, roof, schema } from './board.ts'
+import { holders, type Root, roof, schema } from './board.ts'
 import { team } from './users.ts'
 
 interface Vector {
@@ -29,6 +29,7 @@ function build(): Vector[] {
       while (`${notes}`.includes(character)) notes.delete(`${notes}`.indexOf(character), 1)
     })
   }
+  const correct = ({ body }: Root) => [body.delete(0, 3), body.insert(0, 'the')]
   const steps: Record<string, () => Uint8Array | undefined> = {
     'the first content, as a bundle': () => cem.doc.changesSince(reader.version()),
     'Ann deletes bc and e': () => ann.edit(({ notes }) => [notes.delete(1, 2), notes.delete(2, 1)]),
@@ -59,6 +60,24 @@ function build(): Vector[] {
       ben.receive(cem)
       return ben.edit(({ notes }) => notes.delete(`${notes}`.indexOf('new '), 4))
     },
+    'Ann writes a word, a string and an array': () => {
+      ann.receive(ben)
+      return ann.edit(({ body, data }) => {
+        body.insert(0, 'teh')
+        data.set(['s'], 'ab')
+        ;(ann.doc.find(['data']) as OrMap).setLww('l', [{ x: 1, y: 2 }, 3])
+      })
+    },
+    'Ben converts the values and corrects the word': () => {
+      ben.receive(ann)
+      return ben.edit((root) => [correct(root), root.data.text(['s']).delete(0, 1), root.data.delete(['l', 0, 'x'])])
+    },
+    'Ann does so concurrently, which covers one word': () =>
+      ann.edit((root) => [correct(root), root.data.text(['s']).append('c'), root.data.push(['l'], 4)]),
+    'Ann types on, which dismisses the other word': () => {
+      ann.receive(ben)
+      return ann.edit(({ body }) => body.insert(3, 'n'))
+    },
     'Ben deletes everything permanently': () =>
       ben.edit((root) => [root.list.clear(), holders.map.remove(root), holders.tree.remove(root), purge(root)]),
   }
@@ -79,12 +98,15 @@ test('this build writes the vectors', () => {
   expect(build()).toEqual(vectorsOf('format-2'))
 })
 
-// The second file has no erasures and no single separators. The third has no creation times either.
-test.each(['format-2', 'format-2-unerased', 'format-2-untimed'])('this build reads the vectors of %s', (file) => {
-  const replayed = new Doc({ actor: testActor('reader'), incarnation: 'first' })
-  for (const { name, change, snapshot, value } of vectorsOf(file)) {
-    replayed.apply(Buffer.from(change, 'hex'))
-    for (const doc of [replayed, Doc.load(Buffer.from(snapshot, 'hex'), { actor: testActor('reader') })])
-      expect([doc.toJSON(), hex(doc.snapshot())], name).toEqual([value, snapshot])
-  }
-})
+// Each older file lacks more: links and converted values, then erasures and single separators, then creation times.
+test.each(['format-2', 'format-2-unlinked', 'format-2-unerased', 'format-2-untimed'])(
+  'this build reads the vectors of %s',
+  (file) => {
+    const replayed = new Doc({ actor: testActor('reader'), incarnation: 'first' })
+    for (const { name, change, snapshot, value } of vectorsOf(file)) {
+      replayed.apply(Buffer.from(change, 'hex'))
+      for (const doc of [replayed, Doc.load(Buffer.from(snapshot, 'hex'), { actor: testActor('reader') })])
+        expect([doc.toJSON(), hex(doc.snapshot())], name).toEqual([value, snapshot])
+    }
+  },
+)

@@ -22,6 +22,7 @@ function replaced(first: string, one: string, other: string) {
 test.each([
   ['100', '300', '150', ['300 150', '150 300']],
   ['100', '300', '300', ['300']],
+  ['Bring teh cake now', 'Bring the cake now', 'Bring the cake soon', ['Bring the cake soon']],
   ['(1.00)', '(3.00)', '(1.50)', ['(3.00 1.50)', '(1.50 3.00)']],
   ['We drink red wine', 'We drink beer', 'We drink red juice', ['We drink beer juice']],
 ])('"%s" is replaced with both "%s" and "%s"', (first, one, other, results) => {
@@ -48,6 +49,25 @@ test('undo takes the space away with the word, and redo brings both back', () =>
   expect(merged()).toBe('It is 150 now')
   ann.redo()
   expect(merged()).toBe(both)
+})
+
+test('an equal correction outlasts the undo of the other one, and is deleted with it', () => {
+  const { ann, ben, merged } = replaced('teh cake now', 'the cake now', 'the cake soon')
+  merged()
+  ann.undo()
+  expect(merged()).toBe('the cake soon')
+  ann.redo()
+  merged()
+  ben.edit((root) => about(root).delete(0, 4))
+  expect(merged()).toBe('cake soon')
+})
+
+test('two first edits of a string that was set whole do not double it', () => {
+  const { ann, ben, sync } = team(defineSchema({ data: field }), ({ data }) => data.node(`${EX}a`).set('about', 'b'))
+  ann.edit((root) => about(root).insert(0, 'a'))
+  ben.edit((root) => about(root).append('c'))
+  sync()
+  expect(`${about(ann.doc.root)}`).toBe('abc')
 })
 
 test('users who both type beside the space leave one space', () => {

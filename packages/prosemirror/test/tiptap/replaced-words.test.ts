@@ -30,7 +30,9 @@ describe.each<[string, (editor: Editor, old: string, next: string) => void]>([
     ['1.00', '3.00', '1.50', '3.00 1.50'],
     ['open', 'done', 'opened', 'done opened'],
     ['100 EUR', '300 EUR', '150 EUR', '300 150 EUR'],
-  ])('%s replaced with %s and %s has both words', async (old, one, other, merged) => {
+    ['teh', 'the', 'the', 'the'],
+    ['teh cake', 'the cake', 'the cake', 'the cake'],
+  ])('%s replaced with %s and %s has each new word once', async (old, one, other, merged) => {
     const [a, b] = await pair(content(old), { extensions: [TableKit] })
     replace(a, old, one)
     replace(b, old, other)

@@ -139,3 +139,16 @@ describe.each([undefined, 'queue'])('two first edits of a value from a PUT, with
     expect(outcome(await post([{ type: 'patch', patch: [second] }], 1, branch))).toEqual(expected)
   })
 })
+
+test('two requests that make the same correction leave one word', async () => {
+  const send = (ops: object[], since: number) =>
+    at.call('POST', '/v1/docs/t/ops', { body: { type: 'text', since, ops } })
+  await send([{ type: 'insert', index: 0, text: 'a teh b' }], 0)
+  const correction = [
+    { type: 'delete', index: 2, count: 3 },
+    { type: 'insert', index: 2, text: 'the' },
+  ]
+  await send(correction, 1)
+  expect(outcome(await send(correction, 1))).toBe('a the b')
+  expect(outcome(await send([{ type: 'delete', index: 2, count: 4 }], 0))).toBe('a b')
+})

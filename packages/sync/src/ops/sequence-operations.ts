@@ -3,6 +3,7 @@
  * saw. Indices are translated through that version's ids, which are updated after each operation.
  */
 import { type JsonValue, Rga, type Text } from '@joinery/core'
+import { insertTyped } from '@joinery/core/internal'
 import { OperationError } from './errors.ts'
 import type { IdList } from './id-list.ts'
 import { array, count, invalid, kindOf, member, type Operation, onlyMembers, text } from './operation.ts'
@@ -41,7 +42,7 @@ function insert(target: Sequence, op: Operation, seen: SeenIds | undefined): Ope
   const index = count(op, 'index')
   if (seen === undefined) {
     if (target instanceof Rga) target.insertAll(index, array(op, 'values'))
-    else target.insert(index, text(op, 'text'))
+    else insertTyped(target, index, text(op, 'text'))
     return op
   }
   const ids = idsOf(seen)

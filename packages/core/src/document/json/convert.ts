@@ -33,6 +33,8 @@ export function convertMember<C extends Container>(map: OrMap, key: string, spec
   const returning = hidden && isSameJson(hidden.toJSON(), value) ? hidden : undefined
   const made = returning ?? map.open(key, spec)
   map.remove(key)
+  // Drop the content of a container that had lost to the plain value.
+  if (!returning) map.open(key, spec)
   unrecorded(map, () => {
     made[$.touch]()
     if (!returning) fill(made, value, packDot(map[$.place].site.actors.intern(actor), 1))

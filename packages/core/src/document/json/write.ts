@@ -38,6 +38,8 @@ function at<R>(parent: Container, step: string | number, write: () => R): R {
 export function replaceMember<C extends Container>(map: OrMap, key: string, spec: Spec<C>): C {
   const made = at(map, key, () => map.open(key, spec))
   map.remove(key)
+  // Drop the content of a container that had lost to a value of another type.
+  if (!isReproducible(map)) map.open(key, spec)
   // Ensures that the container exists even if it stays empty.
   made[$.touch]()
   return made

@@ -2,7 +2,7 @@
  * A word that replaces another is written between two separators. A separator shows as a space only if a
  * merge puts it between two letters, so concurrent replacements of one word do not run together.
  */
-import type { JsonValue } from '../../codec/json.ts'
+import type { JsonObject } from '../../codec/json-shapes.ts'
 import { needsSpace } from '../../diff/words.ts'
 import type { Term } from './terms.ts'
 
@@ -37,5 +37,5 @@ export function separatorRuns<C extends Character>(cells: readonly C[]): Separat
 }
 
 /** Returns the separator for one end of a replacement, if a word ends there. */
-export const separatorFor = (inside: Term | undefined, outside: Term | undefined, id: string): JsonValue[] =>
+export const separatorFor = (inside: Term | undefined, outside: Term | undefined, id: string): JsonObject[] =>
   isLetter(inside) && !isLetter(outside) ? [{ separator: true, id }] : []

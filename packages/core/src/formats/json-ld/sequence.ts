@@ -3,7 +3,7 @@
  * gap in it. Replicas that import the same value therefore share one original, and their edits of it merge.
  */
 import type { JsonValue } from '../../codec/json.ts'
-import { isObject } from '../../codec/json-shapes.ts'
+import { isObject, type JsonObject } from '../../codec/json-shapes.ts'
 import { unmoved } from '../../diff/order.ts'
 import { list } from '../../document/schema.ts'
 import { refuse } from '../../errors.ts'
@@ -29,6 +29,8 @@ interface Cell {
   readonly at: number
   /** Of several cells with the same identity, only the first is visible. */
   readonly identity: string | undefined
+  /** A second identity, which equal replacements of one word share. */
+  readonly word?: string | undefined
   readonly isSeparator?: boolean
 }
 
@@ -67,7 +69,8 @@ export class EditedSequence {
     }
     this.#all.sort((a, b) => a.gap - b.gap || a.at - b.at)
     const seen = new Set<string>()
-    const distinct = this.#all.filter(({ identity }) => !identity || (!seen.has(identity) && seen.add(identity)))
+    const isFirst = (name: string | undefined): boolean => !name || (!seen.has(name) && !!seen.add(name))
+    const distinct = this.#all.filter(({ identity, word }) => isFirst(identity) && isFirst(word))
     this.#separatorRuns = separatorRuns(distinct)
     const spaces = new Set(this.#separatorRuns.map(({ shown }) => shown))
     this.#visible = distinct.filter((cell) => !cell.isSeparator || spaces.has(cell))
@@ -75,12 +78,12 @@ export class EditedSequence {
 
   #readGap(gap: number): void {
     for (const [at, element] of this.#insertions(gap)?.toJSON().entries() ?? []) {
-      const { v: item, id, separator } = isObject(element) ? element : { v: element, id: undefined, separator: false }
-      const identity = typeof id === 'string' ? id : undefined
+      const { v: item, id, word: name, separator }: JsonObject = isObject(element) ? element : { v: element }
+      const [identity, word] = [id, name].map((each) => (typeof each === 'string' ? each : undefined))
       const isValid = isList(this.#original) ? isTerm(item) : typeof item === 'string' && /^.$/su.test(item)
-      if (isValid) this.#all.push({ item: item as Term, gap, at, identity })
+      if (isValid) this.#all.push({ item: item as Term, gap, at, identity, word })
       else if (separator === true && !isList(this.#original))
-        this.#all.push({ item: ' ', gap, at, identity, isSeparator: true })
+        this.#all.push({ item: ' ', gap, at, identity, word, isSeparator: true })
     }
   }
 
@@ -116,7 +119,7 @@ export class EditedSequence {
     const staying = new Set(unmoved(origins))
     const kept = new Set(Array.from(staying, (index) => origins[index]?.from))
     const separates = !isList(term) && !isReproducible(this.#node)
-    const added = new Map<number, JsonValue[]>()
+    const added = new Map<number, JsonObject[]>()
     const prefix = this.#unusedPrefix(termKey(term))
     let behind = -1
     for (const [index, v] of items.entries()) {
@@ -127,15 +130,25 @@ export class EditedSequence {
       }
       const id = this.#visible[from]?.identity ?? prefix + index
       const replaces = separates && behind + 1 < this.#visible.length && !kept.has(behind + 1)
-      const beside = (other: number, side: string): JsonValue[] =>
+      const beside = (other: number, side: string): JsonObject[] =>
         replaces && (staying.has(other) || items[other] === undefined) ? separatorFor(v, items[other], id + side) : []
       for (const element of [...beside(index - 1, '<'), { v, id }, ...beside(index + 1, '>')])
         pushTo(added, behind, element)
+    }
+    for (const [index, elements] of separates ? added : []) {
+      const replaced = kept.has(index + 1) ? undefined : this.#visible[index + 1]
+      if (replaced) added.set(index, this.#asWord(replaced, elements))
     }
     const removed = this.#visible.filter((_, index) => !kept.has(index))
     this.#edit(removed, added)
     // Delete the originals of returning items again, so that undoing their first deletion does not double them.
     this.#deleteOriginals(this.#returning(items, new Set(items.filter((_, index) => !origins[index]).map(termKey))))
+  }
+
+  /** Names the elements of a replacement after its place and its text, whatever else their author has changed. */
+  #asWord({ gap, at, identity }: Cell, elements: readonly JsonObject[]): JsonObject[] {
+    const name = this.#unusedPrefix(JSON.stringify([gap, identity ?? at, elements.map(({ v }) => v)]))
+    return elements.map((element, offset) => ({ ...element, word: name + offset }))
   }
 
   #origins(before: readonly Term[], after: readonly Term[]): (Origin | undefined)[] {
@@ -158,13 +171,16 @@ export class EditedSequence {
 
   #unusedPrefix(source: string): string {
     const prefix = digest(source)
-    return this.#all.some(({ identity }) => identity?.startsWith(prefix)) ? this.#unusedPrefix(prefix) : prefix
+    return this.#all.some(({ identity, word }) => identity?.startsWith(prefix) || word?.startsWith(prefix))
+      ? this.#unusedPrefix(prefix)
+      : prefix
   }
 
   /** @param added the elements to insert, by the index of the visible item that precedes them. */
   #edit(removed: readonly Cell[], added: ReadonlyMap<number, readonly JsonValue[]>): void {
-    const gone = new Set(removed.map((cell) => cell.identity || cell))
-    const isGone = (cell: Cell): boolean => gone.has(cell.identity || cell)
+    const namesOf = (cell: Cell): (Cell | string)[] => [cell.identity || cell, cell.word || cell]
+    const gone = new Set(removed.flatMap(namesOf))
+    const isGone = (cell: Cell): boolean => namesOf(cell).some((name) => gone.has(name))
     const behind = new Map([...added].map(([index, elements]) => [this.#visible[index], elements]))
     // An edit must give exactly the text that was asked for. It removes the separators beside it, which could otherwise
     // appear or vanish, and writes a space for one that shows.
@@ -173,7 +189,7 @@ export class EditedSequence {
       if (!isBesideInsertion && ![before, shown, after].some((cell) => cell && isGone(cell))) continue
       if (shown && !isGone(shown))
         behind.set(shown, [{ v: ' ', id: shown.identity ? `${shown.identity}=` : null }, ...(behind.get(shown) ?? [])])
-      for (const cell of separators) gone.add(cell.identity || cell)
+      for (const name of separators.flatMap(namesOf)) gone.add(name)
     }
     // Work backwards, so that the indices of earlier cells stay valid.
     for (const cell of this.#all.toReversed()) {

@@ -58,6 +58,9 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   /** Returns the approximate size that hidden content has in a snapshot. @internal */
   protected abstract [$.sizeOf](first: number, content: C): number
 
+  /** Shows the ids in a range that are hidden but not deleted, before a merge deletes them. @internal */
+  protected [$.uncover]?(range: Range): void
+
   /** @internal */
   protected [$.openDeletions](): Deletions {
     this[$.deletions] ??= new Deletions(this as unknown as Host)
@@ -154,6 +157,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
     if (input.format !== 2) return apply
     return () => {
       for (const original of originals) this[$.integrate](original)
+      for (const row of rows) this[$.uncover]?.(row)
       for (const row of rows) this[$.openDeletions]().joinRow(row, input)
       this.#delta = input
       apply()
