@@ -1,4 +1,5 @@
 /** The ids of a text as a tree, and their order: docs/protocol/format.md, section 3, "runs", "Order" and "sequence". */
+import { linkedPairs, rivalsIn, settleRivals } from './rivals.mjs'
 import { hasOddCount } from './rows.mjs'
 import { childrenToAdd, separatorsIn, shownSeparators } from './separators.mjs'
 
@@ -16,7 +17,7 @@ export function compareActors(a, b) {
 const compareIds = (a, b) => compareActors(a.actor, b.actor) || a.counter - b.counter
 
 /** A purged id has no unit. Separators have a rule of their own. */
-const isVisible = ({ unit, mark }) => unit !== undefined && !(mark && hasOddCount(mark))
+const isLive = ({ unit, mark }) => unit !== undefined && !(mark && hasOddCount(mark))
 
 export class Sequence {
   #root = { children: [[], []] }
@@ -37,6 +38,7 @@ export class Sequence {
   }
 
   #hang(id, parent, side) {
+    id.parent = parent
     parent.children[side].push(id)
     parent.children[side].sort(compareIds)
   }
@@ -93,14 +95,20 @@ export class Sequence {
   #view() {
     const order = this.inOrder()
     const separators = separatorsIn(order)
+    const pairs = linkedPairs(order, (id) => this.#ids.get(nameOf(id))).sort((a, b) => compareIds(a.closing, b.closing))
+    for (const { opening, closing, isInWord } of pairs)
+      if (isInWord) for (const id of [opening, closing]) separators.delete(id)
+    const rivals = rivalsIn(order, pairs, (id) => isLive(id) && !separators.has(id))
+    const covered = new Set(rivals.flat().flatMap(({ isCovered, units }) => (isCovered ? units : [])))
+    const isVisible = (id) => isLive(id) && !covered.has(id)
     const shown = shownSeparators(order, separators, isVisible)
     const visible = order.filter((id) => (separators.has(id) ? shown.has(id) : isVisible(id)))
-    return { order, separators, shown, visible }
+    return { order, separators, shown, visible, rivals, isVisible }
   }
 
   /** Plans an edit that inserts `text` or deletes `count` units: returns its runs of new ids, and the ids to mark. */
   plan(author, { index, text = '', count = 0 }) {
-    const { order, separators, shown, visible } = this.#view()
+    const { order, separators, shown, visible, rivals, isVisible } = this.#view()
     const deleted = new Set(visible.slice(index, index + count))
     const before = visible[index - 1]
     const at = order.indexOf(before) + 1
@@ -115,9 +123,11 @@ export class Sequence {
     // The inserted text may itself be a left child of a separator.
     const own = text !== '' && place.side === LEFT ? parents.indexOf(place.parent) : -1
     if (own >= 0) parents.splice(own, 1)
-    const runs = parents.map((parent) => ({ size: 1, parent, side: LEFT }))
+    const beside = [visible[index - 2] ?? order[0], visible[index + count + 1] ?? order.at(-1)]
+    const { copies, pins } = settleRivals(order, rivals, beside)
+    const runs = [...parents, ...pins].map((parent) => ({ size: 1, parent, side: LEFT }))
     if (text !== '') runs.unshift({ size: text.length, ...place })
-    return { text, runs, marked: [...deleted].filter((id) => !separators.has(id)) }
+    return { text, runs, marked: [...deleted, ...copies].filter((id) => !separators.has(id)) }
   }
 
   toString() {

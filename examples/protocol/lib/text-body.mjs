@@ -32,8 +32,7 @@ function bytesOf(text) {
 }
 
 /** Reads runs of ids; `ids` tells for each id whether it is visible. */
-function readRuns(reader, actors) {
-  const owners = reader.many(() => ({ actor: reader.varint(), runs: reader.varint() }))
+function readRuns(reader, actors, owners) {
   const runs = owners.flatMap(({ actor, runs: count }) => Array.from({ length: count }, () => ({ actor })))
   for (const run of runs) run.gap = reader.varint()
   for (const run of runs) run.size = reader.varint() + 1
@@ -63,7 +62,11 @@ function readParent(reader, { actor, first }, actors) {
 /** Runs, and the units of the visible ids. */
 function readSequence(reader, actors) {
   const count = reader.varint()
-  return count === 0 ? { runs: [], content: [] } : { content: units(reader.block()), runs: readRuns(reader, actors) }
+  if (count === 0) return { runs: [], content: [] }
+  const content = units(reader.block())
+  const owners = reader.many(() => ({ actor: reader.varint(), runs: reader.varint() }))
+  // `01 00 00` precedes the state of a text with covered words.
+  return owners.length === 0 ? readSequence(reader, actors) : { content, runs: readRuns(reader, actors, owners) }
 }
 
 /**
