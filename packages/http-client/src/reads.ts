@@ -7,6 +7,7 @@ import type { JsonObject, Transport, WireRequest } from './http/transport.ts'
 import { learn, learnDeleted } from './outbox/learn.ts'
 import type { Outbox } from './outbox/outbox.ts'
 import { continueFrom, RESETS } from './outbox/settle.ts'
+import { oldestNeeded } from './outbox/since.ts'
 import type { DocumentValue, HttpClient, LoggedOperation, LogPage } from './types.ts'
 import { viewJson } from './view/document-view.ts'
 
@@ -25,7 +26,8 @@ export function createReads(options: ReadsOptions): Reads {
   const { pageSizeDefault } = outbox.limits
   const fetchValue = async (id: string): Promise<DocumentValue> => {
     try {
-      return await read(options, `${pathOf(id)}?ids=true`, readValue)
+      const path = `${pathOf(id)}?ids=true`
+      return await request(options, { method: 'GET', path, holdsFrom: oldestNeeded(outbox, id) }, readValue)
     } catch (error) {
       await noteGone(outbox, id, error)
       throw toClientError(error)

@@ -26,6 +26,7 @@ import {
   sealedEntries,
   setAside,
 } from './outbox/settle.ts'
+import { oldestNeeded } from './outbox/since.ts'
 import type { DocumentValue } from './types.ts'
 import { changed } from './view/changed.ts'
 import { isSequenceType } from './view/sequence.ts'
@@ -135,7 +136,9 @@ async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promi
   if (problem) throw new Refusal(problem)
   const record = outbox.record(seal.id)
   const isKnown = record !== undefined && !record.deleted && (!isSequenceType(record.type) || record.ids)
-  const json = await transport.send({ ...seal.request, changesFrom: isKnown ? record.base.version : undefined })
+  const changesFrom = isKnown ? record.base.version : undefined
+  const json = await transport.send({ ...seal.request, changesFrom, holdsFrom: oldestNeeded(outbox, seal.id) })
+  const since = typeof json.since === 'number' ? json.since : undefined
   switch (seal.request.method) {
     case 'DELETE':
       return { state: readState(json), value: undefined, ids: undefined }
@@ -143,15 +146,15 @@ async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promi
       const { value, ...state } = readValue(json)
       // A PUT response has no element ids, so fetch them: queued requests may refer to the new elements.
       const now = isSequenceType(state.type) ? await fetchValue(transport, seal.id) : undefined
-      if (now?.version === state.version) return { state, value, ids: now.ids }
-      return { state, value, ids: undefined, later: now }
+      if (now?.version === state.version) return { state, value, ids: now.ids, since }
+      return { state, value, ids: undefined, later: now, since }
     }
     default: {
       const { snapshot, changes, ids, ops, ...state } = readOpsAnswer(json)
       const isMerged = ops.length > 0 || json.truncated === true
-      if (!changes) return { state, value: snapshot, ids, isMerged }
+      if (!changes) return { state, value: snapshot, ids, isMerged, since }
       const known = changed(record, changes, state)
-      if (known) return { state, ...known, isMerged }
+      if (known) return { state, ...known, isMerged, since }
       const now = await fetchValue(transport, seal.id)
       return { state: now ?? state, value: now?.value, ids: now?.ids, isMerged: true }
     }
@@ -177,10 +180,9 @@ interface Refused {
 
 async function refused({ outbox, transport }: SenderOptions, { seal, problem, isFirst }: Refused): Promise<void> {
   if (leaveBranch(outbox, seal, problem)) return
-  if (RESETS.has(problem.code)) {
-    const [entry] = sealedEntries(outbox, seal)
-    const reset = entry?.kind === 'ops' ? readReset({ ...problem }, entry.type) : undefined
-    const now = reset ?? (await fetchValue(transport, seal.id))
+  const [entry] = sealedEntries(outbox, seal)
+  if (RESETS.has(problem.code) && entry?.kind === 'ops') {
+    const now = readReset({ ...problem }, entry.type) ?? (await fetchValue(transport, seal.id))
     if (!now) refuseSealed(outbox, seal, problem)
     else moveQueue(outbox, await withIds(transport, now), problem)
     return

@@ -135,6 +135,7 @@ export type {
   OpsRequest,
   PolicyDoor,
   PutRequest,
+  QueueOptions,
   Since,
   TenantOperation,
 } from './types.ts'

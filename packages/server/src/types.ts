@@ -102,12 +102,26 @@ export interface Since {
 /** Checks a document before a write, and throws to reject it. `current` is undefined if there is no document. */
 export type Precondition = (current: DocumentState | undefined) => void
 
+/** What a caller that queues its writes says anew with each attempt. */
+export interface QueueOptions {
+  /** Holds this version, unless it is 0, and that of the response, in place of those that the caller held before. */
+  readonly holdsFrom?: number | undefined
+  /** The caller's clock when it sent the request. `madeAtMs` is corrected by the difference from the server's. */
+  readonly sentAtMs?: number | undefined
+}
+
 /** A request to create a document or replace its whole value. */
-export interface PutRequest {
+export interface PutRequest extends QueueOptions {
   /** The document's type. A document that does not exist yet is created with it. */
   readonly type: DocumentType
   /** The new content as JSON. */
   readonly value: JsonValue
+  /** When the value was written, in milliseconds since 1970. What others have written since then stays. */
+  readonly madeAtMs?: number | undefined
+  /** With `madeAtMs`, a version that the value replaces whatever the clocks say. */
+  readonly since?: Since | undefined
+  /** With `madeAtMs`, names a sequence of the caller's requests. The value replaces the earlier ones. */
+  readonly branch?: string | undefined
   /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
   /** Makes a retry return the first response instead of writing again. */
@@ -117,17 +131,17 @@ export interface PutRequest {
 }
 
 /** A request to apply operations to a document. */
-export interface OpsRequest {
+export interface OpsRequest extends QueueOptions {
   /** The document's type. A document that does not exist yet is created with it. */
   readonly type: DocumentType
   /** The version that the caller had seen when it made the operations. */
   readonly since: Since
   /** Names a sequence of the caller's requests. The operations have also seen the earlier requests of that name. */
   readonly branch?: string | undefined
-  /** Keeps `since` from being compacted for a week, in place of the version that the branch held before. */
+  /** Keeps `since` from being compacted for 30 days, in place of the version that the branch held before. */
   readonly hold?: boolean | undefined
-  /** When the operations were made, in milliseconds since 1970. It decides conflicts. Default and maximum: now. */
-  readonly madeAtMs?: number | undefined
+  /** When all operations were made, or each, in milliseconds since 1970. Decides conflicts. Default and maximum: now. */
+  readonly madeAtMs?: number | readonly number[] | undefined
   /** The operations to apply, in order. May be empty, to fetch only what is new. */
   readonly ops: readonly Operation[]
   /** A description of the change, shown in the document's history. */
@@ -146,6 +160,8 @@ export interface OpsRequest {
 
 /** The state of a document after a request's operations, with what other nodes have done meanwhile. */
 export interface OpsAnswer extends DocumentState {
+  /** The earlier version to which a request with `madeAtMs` and no `since` was applied. */
+  readonly since?: number
   /** The document's value after the operations. Absent with `withoutSnapshot`, or if `changes` is set. */
   readonly snapshot?: JsonValue
   /** The element ids of an `rga` or `text` document, if `withIds` was set. */
@@ -183,7 +199,7 @@ export interface LogOptions {
 }
 
 /** Selects the version and form in which a document is read. */
-export interface GetOptions {
+export interface GetOptions extends Pick<QueueOptions, 'holdsFrom'> {
   /** Includes element ids in the response. */
   readonly ids?: boolean | undefined
   /** Includes the encoded document, which `Doc.load` can read. */
@@ -257,6 +273,8 @@ export interface WatchOptions {
 
 /** The value as the caller wrote it, and whether the write created the document. */
 export interface PutAnswer extends DocumentValue {
+  /** The earlier version to which a request with `madeAtMs` was applied. */
+  readonly since?: number
   /** True if the document did not exist before. */
   readonly created: boolean
 }

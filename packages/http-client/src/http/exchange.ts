@@ -27,19 +27,22 @@ export interface WireRequest {
   readonly idempotencyKey?: string
   /** The version that the client has. The server may respond with the changes since then instead of the value. */
   readonly changesFrom?: number | undefined
+  /** The oldest version that the client builds on, or 0. The server holds it, and the version in its response. */
+  readonly holdsFrom?: number
 }
 
 export type JsonObject = { readonly [key: string]: JsonValue | undefined }
 
 export async function exchange(
   { url, fetch, ...caller }: Omit<TransportOptions, 'limits'>,
-  { method, path, body, idempotencyKey, changesFrom }: WireRequest,
+  { method, path, body, idempotencyKey, changesFrom, holdsFrom }: WireRequest,
   signal: AbortSignal,
 ): Promise<{ readonly answer: FetchAnswer; readonly text: string }> {
   // Send options as `Accept` parameters, which need no CORS permission.
   const changes = changesFrom === undefined ? '' : `;changes=${changesFrom}`
+  const queue = holdsFrom === undefined ? '' : `;hold=${holdsFrom};now=${Math.floor(caller.host.nowMs())}`
   const headers = callerHeaders(caller)
-  headers.Accept = `application/json;ids=runs${changes}`
+  headers.Accept = `application/json;ids=runs${changes}${queue}`
   if (body !== undefined) headers['Content-Type'] = 'application/json'
   if (idempotencyKey !== undefined) headers['Idempotency-Key'] = headerOf(idempotencyKey)
   const answer = await fetchWithinOrigin(fetch, `${url.replace(/\/+$/, '')}/v1${path}`, {

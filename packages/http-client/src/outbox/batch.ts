@@ -14,6 +14,8 @@ export interface WireOps {
   readonly ops: readonly Operation[]
   /** The sequence number of the last operation. */
   readonly upTo: number
+  /** When all of them were queued, or each. */
+  readonly madeAtMs?: number | readonly number[] | undefined
   readonly created?: Seal['created']
 }
 

@@ -5,12 +5,14 @@ import type { Outbox } from './outbox.ts'
 import type { Seal } from './records.ts'
 
 /** Operations on other types name their elements by id, or do not depend on what their author saw. */
-const TYPES: readonly string[] = ['doc', 'ormap', 'tree', 'orset', 'mvreg', 'ewflag', 'dwflag']
+const TYPES: readonly string[] = ['doc', 'ormap', 'tree', 'lww', 'orset', 'mvreg', 'ewflag', 'dwflag']
 
 /** Returns the branch for a document's entries. None of them may build on a queued entry without a branch. */
 export function branchFor(outbox: Outbox, type: DocumentType): string | undefined {
-  const { meta } = outbox
-  if (!TYPES.includes(type)) return undefined
+  return TYPES.includes(type) ? branchOf(outbox) : undefined
+}
+
+export function branchOf({ meta }: Outbox): string {
   meta.branch ??= `queue-${meta.nextUid}`
   return meta.branch
 }

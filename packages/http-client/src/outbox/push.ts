@@ -27,6 +27,7 @@ export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: r
     id,
     type,
     ops: [],
+    madeAtMs: nowOf(outbox),
     micros: nextMicros(outbox),
     since: sinceOf(outbox, id),
     branch: outbox.queueOf(id).unbranched > 0 ? undefined : branchFor(outbox, type),
@@ -80,7 +81,7 @@ export function pushPut(outbox: Outbox, id: string, type: DocumentType, given: J
   const uid = outbox.meta.nextUid
   const view = checked(() => viewOfPut(type, value, uid), 'CLIENT_ARGUMENT')
   outbox.show(id, view)
-  return enqueue(outbox, { kind: 'put', uid, id, type, value })
+  return enqueue(outbox, { kind: 'put', uid, id, type, value, madeAtMs: nowOf(outbox), since: sinceOf(outbox, id) })
 }
 
 /** Queues a request that deletes a document. */
@@ -115,6 +116,8 @@ function requireRoom({ queuedOps, queuedBytes, limits }: Outbox, ops: number, by
 export function sinceOf(outbox: Outbox, id: string): Base {
   return outbox.record(id)?.base ?? NOTHING_SEEN
 }
+
+const nowOf = ({ host }: Outbox): number => Math.max(1, Math.floor(host.nowMs()))
 
 /** Returns a strictly increasing timestamp, adjusted by the known offset to the server's clock. */
 export function nextMicros({ meta, host }: Outbox): number {

@@ -21,6 +21,9 @@ export interface Base {
 
 export const NOTHING_SEEN: Base = { version: 0, storeId: '', incarnation: '' }
 
+/** Version 0 of an incarnation is the empty document, which is a base like any other. */
+export const isBlind = ({ incarnation }: Base): boolean => incarnation === ''
+
 export function sameBase(a: Base, b: Base): boolean {
   return a.version === b.version && a.storeId === b.storeId && a.incarnation === b.incarnation
 }
@@ -34,6 +37,8 @@ interface EntryBase {
   alone?: boolean
   /** The number of times that the entry was resent with a new base version. */
   reissued?: number
+  /** When the entry was queued, by the local clock. Entries of earlier releases have none. */
+  readonly madeAtMs?: number
 }
 
 export interface OpsEntry extends EntryBase {
@@ -45,6 +50,8 @@ export interface OpsEntry extends EntryBase {
   /** Whether the timestamp has already been corrected to the server's clock. */
   restamped?: boolean
   since: Base
+  /** Whether `since` was advanced to a version that the author had not seen. */
+  moved?: boolean
   /** The branch that the request names. Entries of earlier releases have none. */
   branch?: string | undefined
   /** Whether the entry has positions that could not be translated to ids and so are valid only at `since`. */
@@ -59,6 +66,8 @@ export interface PutEntry extends EntryBase {
   readonly kind: 'put'
   readonly type: DocumentType
   readonly value: JsonValue
+  /** Entries of earlier releases have none. */
+  readonly since?: Base
 }
 
 export interface RemoveEntry extends EntryBase {
@@ -125,6 +134,8 @@ export interface DocumentRecord {
   readonly own?:
     | {
         readonly base: Base
+        /** The version on which the last of them was based, if it was on the branch. */
+        readonly since?: Base | undefined
         readonly touched: readonly string[]
         /** In a `doc` or `ormap`, nobody else wrote between this version and `base`. */
         readonly aloneSince?: number | undefined

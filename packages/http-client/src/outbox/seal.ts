@@ -6,11 +6,21 @@ import { isSequenceType, refOf, unitsOf } from '../view/sequence.ts'
 import { stamped } from '../view/stamp.ts'
 import { EVERYTHING } from '../view/touches.ts'
 import { type Batch, takeOperations, type WireOps } from './batch.ts'
+import { branchOf } from './branch.ts'
 import type { Outbox } from './outbox.ts'
-import { type DocumentRecord, type Entry, lengthOf, type OpsEntry, type Seal, sameBase } from './records.ts'
+import {
+  type Base,
+  type DocumentRecord,
+  type Entry,
+  isBlind,
+  lengthOf,
+  type OpsEntry,
+  type Seal,
+  sameBase,
+} from './records.ts'
 import { sequenceRequest } from './seal-sequence.ts'
 import { movedProblem, moveQueue, unresolvedProblem } from './settle.ts'
-import { buildsOnAccepted, effectiveSince, touchedBy } from './since.ts'
+import { buildsOnAccepted, effectiveSince, replacedByPut, touchedBy } from './since.ts'
 import { orderWrites } from './write-order.ts'
 
 /** An entry that cannot be sent: its document id is invalid in a URL, or it refers to a never-inserted element. */
@@ -30,8 +40,14 @@ export function nextSeal(outbox: Outbox): Seal | Unsendable | undefined {
   const idempotencyKey = keyOf(outbox, first.uid)
   const whole = { id: first.id, upTo: first.uid, touched: [EVERYTHING] }
   if (first.kind === 'remove') return { ...whole, request: { method: 'DELETE', path, idempotencyKey } }
-  const { type, value, uid } = first
-  const request = { method: 'PUT', path, body: JSON.stringify({ type, value }), idempotencyKey } as const
+  const { type, value, uid, since, madeAtMs } = first
+  const dated = since && {
+    madeAtMs,
+    branch: branchOf(outbox),
+    ...membersOf(replacedByPut(since, outbox.record(first.id))),
+  }
+  outbox.saveMeta()
+  const request = { method: 'PUT', path, body: JSON.stringify({ type, value, ...dated }), idempotencyKey } as const
   if (!isSequenceType(type)) return { ...whole, request }
   const created = unitsOf(type, value).map((unit, index) => ({ ref: refOf(uid, index), value: unit }))
   return { ...whole, request, created }
@@ -53,8 +69,9 @@ function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendab
   if (!wire) return { entry: first, problem: unresolvedProblem() }
   const { since } = batch
   const body = JSON.stringify({
-    ...(since.version > 0 ? { since: since.version, storeId: since.storeId, incarnation: since.incarnation } : {}),
-    ...(since.version > 0 && { branch: first.branch }),
+    ...membersOf(since),
+    branch: first.branch,
+    madeAtMs: wire.madeAtMs,
     type: first.type,
     ops: wire.ops,
   })
@@ -70,6 +87,9 @@ function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendab
   }
 }
 
+const membersOf = (since: Base) =>
+  !isBlind(since) && { since: since.version, storeId: since.storeId, incarnation: since.incarnation }
+
 function keyOf({ meta }: Outbox, uid: number): string {
   return `${meta.nodeId}:${uid + meta.shift}`
 }
@@ -82,6 +102,7 @@ function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undef
   for (const entry of outbox.entries.slice(1, outbox.limits.requestOpsMax)) {
     if (first.alone || entry.kind !== 'ops' || entry.alone) break
     if (entry.id !== first.id || entry.type !== first.type || entry.branch !== first.branch) break
+    if (!entry.madeAtMs !== !first.madeAtMs) break
     // These operations must not travel under a new key.
     if (entry.uid - 1 === outbox.meta.uncertainUpTo) break
     if (!sameBase(effectiveSince(entry, record), since)) break
@@ -94,6 +115,12 @@ function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undef
 
 function plainRequest(batch: Batch, { limits }: Outbox): WireOps | undefined {
   const ops: Operation[] = []
-  const upTo = takeOperations(batch, limits, ops, (op, _, { type, micros }) => ops.push(stamped(type, op, micros)) > 0)
-  return upTo === undefined ? undefined : { ops, upTo }
+  const times: number[] = []
+  const upTo = takeOperations(batch, limits, ops, (op, _, { type, micros, madeAtMs, branch, moved }) => {
+    // A date wins against all that the request claims to have seen. If that is too much, only timestamps can decide.
+    const isExact = madeAtMs && branch && !moved && !isBlind(batch.since)
+    if (madeAtMs) times.push(madeAtMs)
+    return ops.push(isExact ? op : stamped(type, op, micros)) > 0
+  })
+  return upTo === undefined ? undefined : { ops, upTo, madeAtMs: new Set(times).size > 1 ? times : times[0] }
 }

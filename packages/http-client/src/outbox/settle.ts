@@ -5,6 +5,7 @@ import type { Problem } from '../errors.ts'
 import { refusedError } from '../http/failure.ts'
 import { rebaseEntries } from '../rebase/entries.ts'
 import type { DocumentState, DocumentValue } from '../types.ts'
+import { buildView } from '../view/document-view.ts'
 import { unpackIds } from '../view/packed-ids.ts'
 import { resolveCreated } from '../view/resolve.ts'
 import { isRef, isSequenceType, unitsOf } from '../view/sequence.ts'
@@ -12,7 +13,7 @@ import { countsBelowId, overwritesEdit } from '../view/unchanged.ts'
 import { branchFor } from './branch.ts'
 import { baseOf, learn, learnDeleted, learnNewer } from './learn.ts'
 import type { Outbox } from './outbox.ts'
-import { type DocumentRecord, type Entry, handleOf, type OpsEntry, type Seal } from './records.ts'
+import { type Base, type DocumentRecord, type Entry, handleOf, isBlind, type OpsEntry, type Seal } from './records.ts'
 import { aloneSince } from './since.ts'
 import { ON_ARRIVAL, orderWrites } from './write-order.ts'
 
@@ -28,31 +29,47 @@ export interface Accepted {
   readonly later?: DocumentValue | undefined
   /** Whether others have written since the request's base version. */
   readonly isMerged?: boolean
+  /** The earlier version to which the server applied a request that names none, because of its date. */
+  readonly since?: number | undefined
 }
 
 /** Dequeues a request that the server has stored, and caches the resulting state. */
-export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later, isMerged }: Accepted): void {
+export function accept(outbox: Outbox, seal: Seal, response: Accepted): void {
+  const { state, value, ids, later, isMerged, since } = response
   const before = outbox.record(seal.id)
   outbox.seal = undefined
   orderWrites(outbox, seal.id)
   const accepted = sealedOperations(outbox, seal)
+  const expected =
+    since === undefined
+      ? undefined
+      : buildView(
+          before,
+          sealedEntries(outbox, seal)
+            .filter(({ kind }) => kind === 'put')
+            .concat(accepted),
+        )
   dequeue(outbox, seal, state)
   nameCreated(outbox, seal, before, !ids && later ? later : { value, ids })
   if (value === undefined) learnDeleted(outbox, state)
   else {
     const touched = [...new Set([...(before?.own?.touched ?? []), ...seal.touched])]
+    // A request without `since` has seen the whole document as of its date, and so have those that build on it.
+    const isWhole = accepted.every((entry) => isBlind(entry.since))
+    const seen = { ...state, version: since ?? state.version }
     const own = {
       base: baseOf(state),
+      since: isWhole ? baseOf(seen) : accepted[0]?.branch ? accepted[0].since : undefined,
       touched: touched.length > TOUCHED_MAX ? ['*'] : touched,
       aloneSince: before && isMerged === false ? aloneSince(before, state) : undefined,
     }
     const kept = outbox.queueOf(seal.id).ops > 0 ? own : undefined
-    // A request without `since` has seen the whole document, and so have those that build on it.
-    const isBlind = accepted.every(({ since }) => since.version === 0)
-    const isExpected = isBlind || (isMerged === false && !before?.newer)
-    learn(outbox, { state, value, ids, own: kept, accepted, isExpected })
+    // Queued positions refer to the value without the edits that the server has merged.
+    if (expected?.kind === 'tree') learn(outbox, { state: seen, value: expected.tree, force: true })
+    const isExpected = isWhole ? !expected : isMerged === false && !before?.newer
+    learn(outbox, { state, value, ids, own: kept, accepted: expected ? [] : accepted, isExpected })
     if (later) learn(outbox, { state: later, value: later.value, ids: later.ids, own: kept })
-    if (isBlind) continueFrom(outbox, state)
+    if (isWhole) continueFrom(outbox, state, baseOf(seen))
   }
   outbox.invalidate(seal.id)
 }
@@ -65,11 +82,15 @@ function sealedOperations(outbox: Outbox, seal: Seal): OpsEntry[] {
   })
 }
 
-/** Gives a base version to the entries that were queued without one, or behind a PUT. */
-export function continueFrom(outbox: Outbox, state: DocumentState): void {
+/**
+ * Gives a base version to the entries that were queued without one, or behind a PUT.
+ * @param seen the version on which their branch is based, if it is known.
+ */
+export function continueFrom(outbox: Outbox, state: DocumentState, seen?: Base): void {
   for (const entry of outbox.queueOf(state.id).leading()) {
     if (!entry.branch && entry.type !== 'doc' && entry.type !== 'ormap') return
-    entry.since = baseOf(state)
+    entry.moved = !seen || isBlind(entry.since)
+    entry.since = (entry.branch && seen) || baseOf(state)
     outbox.saveEntry(entry)
   }
 }
@@ -207,12 +228,12 @@ export function moveQueue(outbox: Outbox, now: DocumentValue, problem: Problem):
     const reissued = (entry.reissued ?? 0) + Number(isReset && index === 0)
     const isOver = problem.code === 'INCARNATION_MISMATCH' && entry.since.incarnation !== now.incarnation
     const isLost = !rebased.has(entry) || (entry.positional && (!keepsLog || isSequenceType(entry.type)))
-    if (isOver || (isLost && entry.since.version > 0) || reissued > outbox.limits.reissuesMax)
+    if (isOver || (isLost && !isBlind(entry.since)) || reissued > outbox.limits.reissuesMax)
       setAside(outbox, entry, problem)
-    else if (entry.since.version > 0 || old) {
+    else if (!isBlind(entry.since) || old) {
       entry.branch = branchFor(outbox, entry.type)
       outbox.saveEntry(
-        Object.assign(entry, { ops: rebased.get(entry), shown: undefined, since: record.base, reissued }),
+        Object.assign(entry, { ops: rebased.get(entry), shown: undefined, since: record.base, reissued, moved: true }),
       )
     }
   }

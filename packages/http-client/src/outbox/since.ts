@@ -1,6 +1,7 @@
 /** Chooses the `since` of a queued entry. */
 import { premisesOf } from '../view/positions.ts'
 import { EVERYTHING, overlaps, touchesOf } from '../view/touches.ts'
+import type { Outbox } from './outbox.ts'
 import { type Base, type DocumentRecord, NOTHING_SEEN, type OpsEntry, sameBase } from './records.ts'
 
 /**
@@ -18,6 +19,18 @@ export function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefin
   // Without a base version the server uses the current document, which already includes this client's write.
   if (sameBase(entry.since, NOTHING_SEEN) && !own.touched.includes(EVERYTHING)) return entry.since
   return isLater ? own.base : entry.since
+}
+
+/** Returns the version that a PUT replaces whatever the clocks say. Its branch adds the accepted requests after it. */
+export function replacedByPut(since: Base, record: DocumentRecord | undefined): Base {
+  const last = record?.own?.since ?? record?.own?.base ?? since
+  return last.storeId !== since.storeId || last.version > since.version ? last : since
+}
+
+/** Returns the oldest version of a document that queued or future requests can name, or 0. */
+export function oldestNeeded(outbox: Outbox, id: string): number {
+  const [first] = outbox.queueOf(id).entries
+  return (first?.kind !== 'remove' && first?.since?.version) || (outbox.record(id)?.base.version ?? 0)
 }
 
 /** Whether an entry has a premise in a root field or key that one of the `touched` paths may have changed. */

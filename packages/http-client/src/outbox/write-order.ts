@@ -1,6 +1,6 @@
 /**
- * Keeps a client's own writes in order. The server stamps whole values when they arrive, so a later write to a part of
- * one would lose with the time at which it was queued. Such a write is stamped on arrival too.
+ * Keeps a client's own writes in order. The server dates a whole value after all that it replaces, so a later write to a
+ * part of one could lose with its timestamp. Such a write gets none.
  */
 import type { Operation } from '@joinery/sync'
 import { type Path, targetOf } from '../view/touches.ts'
@@ -8,7 +8,7 @@ import type { Outbox } from './outbox.ts'
 import type { Entry, OpsEntry } from './records.ts'
 import { WrittenPaths } from './written-paths.ts'
 
-/** The timestamp that the server replaces with its own time. */
+/** The timestamp that leaves the time to the server. */
 export const ON_ARRIVAL = 0
 
 /** Call this before a request for the document is sealed, and before it is dequeued. */

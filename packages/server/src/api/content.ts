@@ -11,10 +11,24 @@ import type { RecentlyUsed } from '../documents/recently-used.ts'
 import type { Caller, DocumentType, GetOptions, OpsRequest, PutRequest } from '../types.ts'
 import type { Moment } from './entries.ts'
 
-/** Applies a request's operations to its document. `createdIds` are those of new records and nodes. */
-export type ApplyOperations = (moment: Moment) => {
+export interface Applied {
   readonly entries: NewEntry[]
-  readonly createdIds: readonly string[]
+  /** The version to which a dated request was applied, if it names none and others have written since it was made. */
+  readonly since?: number | undefined
+}
+
+/** Applies a request's operations to its document. `createdIds` are those of new records and nodes. */
+export type ApplyOperations = (moment: Moment) => Applied & { readonly createdIds: readonly string[] }
+
+export type ApplyPut = (moment: Moment) => Applied
+
+export interface PutTask {
+  readonly caller: Caller
+  readonly doc: Doc
+  /** Absent if the PUT creates the document. */
+  readonly existing: ExistingDocument | undefined
+  readonly request: PutRequest
+  readonly declared: Declared | undefined
 }
 
 /** A request whose operations a feature implements. `ops` then only describes them, to the policy. */
@@ -29,8 +43,8 @@ export interface Content {
   readonly repairs: Repairs
   /** What is kept between requests. */
   readonly cache: Pick<RecentlyUsed<unknown>, 'sweep' | 'evict'>
-  /** Loads what writing a whole value needs. The result must be called inside a change of `doc`. */
-  preparePut(caller: Caller, doc: Doc, request: PutRequest, declared?: Declared): Promise<(moment: Moment) => void>
+  /** Loads what writing a whole value needs. */
+  preparePut(task: PutTask): Promise<ApplyPut>
   /** Loads what a request's operations need, because applying them is synchronous. Charges the budget at once. */
   prepareOperations(
     caller: Caller,

@@ -28,7 +28,13 @@ export function optionsOf({ message, madeAtMs, nowMs }: Moment): ChangeOptions {
 }
 
 /** Creates a log entry even if nothing changes, because the response reports the entry's version. */
-export function entryOf(caller: Caller, doc: Doc, op: Operation, moment: Moment, mutate: () => void): NewEntry {
+export function entryOf(
+  caller: Caller,
+  doc: Doc,
+  op: Operation,
+  moment: Moment & { readonly branch?: string | undefined },
+  mutate: () => void,
+): NewEntry {
   const change = doc.change(mutate, { evenIfEmpty: true, ...optionsOf(moment) })
-  return { change: change as Uint8Array, attributes: entryAttributes(caller, op, moment) }
+  return { change: change as Uint8Array, attributes: entryAttributes(caller, op, moment, moment.branch) }
 }

@@ -9,7 +9,7 @@ import type { Committer } from '../documents/commit.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { Declared } from '../documents/declared.ts'
 import { excessError } from '../documents/excess.ts'
-import { branchId, type Holds, withHold } from '../documents/holds.ts'
+import { branchId } from '../documents/holds.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
 import { type ExistingDocument, type LoadedDocument, residentDoc } from '../documents/loaded-document.ts'
 import { newHead } from '../documents/outcome.ts'
@@ -24,7 +24,7 @@ import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
 import type { Caller, DocumentState, DocumentType, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
-import type { ApplyOperations, Content, FeatureOpsRequest } from './content.ts'
+import type { Applied, ApplyOperations, Content, FeatureOpsRequest, PutTask } from './content.ts'
 import { entryAttributes, entryOf, type Moment } from './entries.ts'
 import { requestBudget } from './request-budget.ts'
 import { recordChanges } from './value-changes.ts'
@@ -52,17 +52,21 @@ export class Writer {
     return this.#options.store.identity.storeId
   }
 
-  async put(caller: Caller, id: string, request: PutRequest): Promise<PutAnswer> {
+  async put(caller: Caller, id: string, sent: PutRequest): Promise<PutAnswer> {
+    const request =
+      sent.madeAtMs === undefined
+        ? { ...sent, branch: undefined }
+        : { ...sent, branch: branchId(caller, sent.branch ?? ''), madeAtMs: this.#clockOf(sent)(sent.madeAtMs) }
     const { type, idempotency } = request
     await this.#options.gate.require(putting(caller, id, request), () =>
       this.#options.previews.of(
         { tenant: caller.tenant, id },
-        { type, write: ({ doc }) => this.#put(caller, id, doc, request) },
+        { type, write: (existing) => this.#put(caller, id, { doc: existing.doc, existing }, request) },
       ),
     )
     const again = async (before: ShortAnswer): Promise<PutAnswer> => {
       const doc = this.#newDocument(caller, id)
-      await this.#put(caller, id, doc, request)
+      await this.#put(caller, id, { doc, existing: undefined }, request)
       return { created: false, ...before, value: documentValue(doc, type) }
     }
     const write = { caller, id, idempotency, again, input: request.value }
@@ -80,26 +84,39 @@ export class Writer {
       const doc = loaded?.doc ?? this.#newDocument(caller, id)
       const requireValid = this.#validation(caller, id, doc)
       const requireFit = room.beforeEdit(doc)
-      const entries = [await this.#put(caller, id, doc, request)]
+      const existing = loaded?.doc && { ...loaded, doc }
+      const { entries, since } = await this.#put(caller, id, { doc, existing }, request)
       requireValid()
       this.#options.hooks.checkContent(doc)
       requireFit(entries)
       await this.#requireRoom(caller, id, created, entries)
       const value = documentValue(doc, type)
-      const answer = (head: DocumentHead): PutAnswer => ({ ...this.#state(head), value, created })
+      const answer = (head: DocumentHead): PutAnswer => ({
+        ...this.#state(head),
+        ...basedOn(head, since),
+        value,
+        created,
+      })
       return { doc, type, entries, access: rights.created, answer }
     })
   }
 
-  async #put(caller: Caller, id: string, doc: Doc, request: PutRequest): Promise<NewEntry> {
-    const { type, message } = request
-    const declared = this.#declared(caller, id, doc, type)
+  async #put(
+    caller: Caller,
+    id: string,
+    target: Pick<PutTask, 'doc' | 'existing'>,
+    request: PutRequest,
+  ): Promise<Applied> {
+    const declared = this.#declared(caller, id, target.doc, request.type)
     const value = declared ? declared.fields(request.value) : request.value
-    const put = await this.#options.content.preparePut(caller, doc, { ...request, value }, declared)
-    const moment = this.#moment({ message })
-    return entryOf(caller, doc, { type: 'put', value }, moment, () => {
-      withBudget(requestBudget(this.#options.limits), () => put(moment))
-    })
+    const put = await this.#options.content.preparePut({ caller, ...target, request: { ...request, value }, declared })
+    return withBudget(requestBudget(this.#options.limits), () => put(this.#moment(request)))
+  }
+
+  /** Returns a function that converts a time of the caller's clock to the server's. The delay counts as skew. */
+  #clockOf({ sentAtMs }: Pick<PutRequest, 'sentAtMs'>): (ms: number) => number {
+    const skewMs = sentAtMs === undefined ? 0 : this.#options.nowMs() - sentAtMs
+    return (ms) => Math.max(1, ms + skewMs)
   }
 
   async remove(
@@ -124,7 +141,12 @@ export class Writer {
 
   async ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer> {
     const branch = request.branch === undefined ? undefined : branchId(caller, request.branch)
-    return withLazyIds(await this.#ops(caller, id, branch ? { ...request, branch } : request))
+    const [made, convert] = [request.madeAtMs, this.#clockOf(request)]
+    if (typeof made === 'object' && made.length !== request.ops.length) {
+      throw new ServerError('OP_INVALID', `"madeAtMs" has ${made.length} times for ${request.ops.length} operations`)
+    }
+    const madeAtMs = typeof made === 'number' ? convert(made) : made?.map(convert)
+    return withLazyIds(await this.#ops(caller, id, { ...request, branch, madeAtMs }))
   }
 
   async #ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer> {
@@ -176,8 +198,7 @@ export class Writer {
       }
       // A request with a client-supplied idempotency key needs its own version. A new document needs a first change.
       const isRepeatable = request.idempotency !== undefined && request.idempotency.keptMs === undefined
-      const holds = holdsAfter(existing.head, caller, request, moment)
-      if (entries.length === 0 && (isRepeatable || holds || loaded === undefined)) {
+      if (entries.length === 0 && (isRepeatable || loaded === undefined)) {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
       }
       this.#options.hooks.checkContent(doc)
@@ -185,11 +206,12 @@ export class Writer {
       await this.#requireRoom(caller, id, loaded === undefined, entries)
       const answer = (head: DocumentHead): OpsAnswer => ({
         ...this.#state(head),
+        ...basedOn(head, result.since),
         ...(known ?? shown(doc, request)),
         ...(createdIds.length > 0 && { createdIds }),
         ...others,
       })
-      return { doc, type, entries, holds, access: rights.created, answer }
+      return { doc, type, entries, access: rights.created, answer }
     })
   }
 
@@ -299,9 +321,9 @@ export class Writer {
     return stateOf(head, this.#storeId)
   }
 
-  #moment({ message, madeAtMs }: Pick<Moment, 'message' | 'madeAtMs'> = {}): Moment {
+  #moment({ message, madeAtMs }: Pick<OpsRequest, 'message' | 'madeAtMs'> = {}): Moment {
     const { nowMs, limits } = this.#options
-    return { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax, message, madeAtMs }
+    return { nowMs: nowMs(), driftMsMax: limits.clockDriftMsMax, message, madeAtMs: [madeAtMs].flat().at(-1) }
   }
 
   #newDocument({ tenant }: Caller, id: string): Doc {
@@ -317,11 +339,9 @@ function denialOf(rights: Rights, caller: Caller, request: FeatureOpsRequest): s
   return isSuggesting && fields !== 'all' ? suggestionDenial(permission, fields) : writeDenial(permission, fields)
 }
 
-/** Returns the document's new holds, if the request changes them. */
-function holdsAfter(head: DocumentHead, caller: Caller, request: OpsRequest, { nowMs }: Moment): Holds | undefined {
-  if (!request.hold) return undefined
-  const { since, branch = branchId(caller, '') } = request
-  return withHold({ branch, version: since.version || head.version, atMs: nowMs }, documentAttributes(head).holds)
+/** Returns the member `since` of a response. The empty document has version 0 in every incarnation. */
+function basedOn(head: DocumentHead, since: number | undefined): Pick<OpsAnswer, 'since'> {
+  return since === undefined ? {} : { since: since > documentAttributes(head).base ? since : 0 }
 }
 
 /** Returns the snapshot and ids to include in the response to an operations request. */

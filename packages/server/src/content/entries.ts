@@ -12,14 +12,14 @@ import type { WriteContext } from './records/context.ts'
 import { Examples } from './records/examples.ts'
 import { applyTo } from './records/operations.ts'
 import { restoreDocument } from './records/restore.ts'
-import { editsOf } from './since/edits.ts'
+import { editsOf, withMembers } from './since/edits.ts'
 import type { OfflineCopy } from './since/offline-copy.ts'
 import { splitTests } from './since/patch-tests.ts'
 import type { Part } from './since/plan.ts'
 import { scopesIn } from './since/scopes.ts'
 import { followTransfer, isTransferred } from './since/transfers.ts'
 import { followUndeleted } from './since/undeleted.ts'
-import { isPatch, setsRecord, targetOf } from './since/whole-values.ts'
+import { innermost, isPatch, setsRecord, targetOf } from './since/whole-values.ts'
 
 export function contextOf(
   caller: Caller,
@@ -89,9 +89,16 @@ function changesOf(caller: Caller, doc: Doc, task: Task & Part, moment: Moment):
     made.push(...(merged ?? [changePresent(caller, doc, part, moment)]))
   }
   if (newer !== undefined) {
-    made.push(changePresent(caller, doc, { ...task, op: newer, view: seeingAll(task.view) }, moment))
+    made.push(changePresent(caller, doc, { ...task, op: stamped(newer, moment), view: seeingAll(task.view) }, moment))
   }
   return made
+}
+
+/** Gives a map's `set` its date as a timestamp, because the current document would count newer values as seen. */
+function stamped(op: Operation, { madeAtMs, nowMs }: Moment): Operation {
+  const { type, key, ts_unix_ns: given } = innermost(op)
+  if (type !== 'set' || key === undefined || given || madeAtMs === undefined || madeAtMs >= nowMs) return op
+  return withMembers(op, { ts_unix_ns: `${Math.floor(madeAtMs * 1000)}000` })
 }
 
 /** Applies the operation to a copy at version `since`, then writes to `doc` any effects that merging would miss. */
@@ -156,7 +163,7 @@ function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, mom
   return undefined
 }
 
-function refuseRights(): never {
+export function refuseRights(): never {
   const message =
     'the document has changed after the version in "since": read it again, or address the bounded counter with "path"'
   throw new OperationError('PRECONDITION_FAILED', message)

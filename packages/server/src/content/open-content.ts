@@ -4,12 +4,11 @@ import { rootOf } from '@joinery/sync'
 import type { Content, ContentSources } from '../api/content.ts'
 import { requestBudget } from '../api/request-budget.ts'
 import { RecentlyUsed } from '../documents/recently-used.ts'
-import { contextOf, entriesOf } from './entries.ts'
+import { entriesOf } from './entries.ts'
 import { LateChanges } from './late/late-changes.ts'
 import { ForwardedEdits } from './migrations/forwarded-edits.ts'
-import { convertersFor, prepare } from './prepare.ts'
-import { Examples } from './records/examples.ts'
-import { put } from './records/operations.ts'
+import { prepare } from './prepare.ts'
+import { preparePut } from './put.ts'
 import { withRecordIds } from './records/record-ids.ts'
 import type { ConverterSource } from './rich-text/convert.ts'
 import { richTextIn } from './rich-text/read.ts'
@@ -22,19 +21,18 @@ export function openContent(given: ContentSources, { loadConverters }: Converter
   return {
     repairs: new ForwardedEdits(new LateChanges(given), given),
     cache,
-    async preparePut(caller, doc, { type, value }, declared) {
-      const converters = await convertersFor(sources, value)
-      return (moment) =>
-        put(doc, type, value, contextOf(caller, doc, moment, { converters, examples: new Examples(doc, declared) }))
-    },
+    preparePut: (task) => preparePut(sources, task),
     async prepareOperations(caller, existing, request, declared) {
-      const { type, ops } = request
+      const { type, ops, madeAtMs } = request
       const view = await prepare(sources, existing, request, declared)
       return (moment) => {
         const createdIds: string[] = []
         const onCreated = (id: string) => createdIds.push(id)
-        const entries = ops.flatMap((op) => entriesOf(caller, existing.doc, { type, op, view }, moment, onCreated))
-        return { entries, createdIds }
+        const entries = ops.flatMap((op, index) => {
+          const dated = Array.isArray(madeAtMs) ? { ...moment, madeAtMs: madeAtMs[index] } : moment
+          return entriesOf(caller, existing.doc, { type, op, view }, dated, onCreated)
+        })
+        return { entries, createdIds, since: view.whenMade }
       }
     },
     withRecordIds: (doc, type, value) => withRecordIds(type === 'doc' ? doc.find([]) : rootOf(doc, type), value),

@@ -3,6 +3,7 @@ import type { Doc, JsonValue } from '@joinery/core'
 import { spend, spendOnJson } from '@joinery/core/internal'
 import { mapErrors } from '@joinery/sync/internal'
 import { documentAt } from '../api/earlier-version.ts'
+import { documentAttributes } from '../documents/attributes.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { Declared } from '../documents/declared.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
@@ -14,17 +15,20 @@ import { hasContent } from './rich-text/content.ts'
 import type { ConverterSource, Converters } from './rich-text/convert.ts'
 import { type AuthorView, authorView } from './since/author-view.ts'
 import type { Branches } from './since/branches.ts'
+import { versionWhenMade } from './since/dated.ts'
 import { countEdits } from './since/edits.ts'
 
 export interface Prepared extends AuthorView {
   readonly converters: Converters | undefined
   readonly examples: Examples
   readonly branch: string | undefined
+  /** The earlier version on which the request is based because of its date. */
+  readonly whenMade: number | undefined
   /** The version that the request restores. */
   readonly earlier: Doc | undefined
 }
 
-interface Sources extends Pick<ServiceContext, 'hooks'>, ConverterSource {
+interface Sources extends Pick<ServiceContext, 'hooks' | 'store' | 'nowMs'>, ConverterSource {
   readonly pasts: PastStates
   readonly branches: Branches
 }
@@ -35,15 +39,36 @@ export async function prepare(
   request: OpsRequest,
   declared?: Declared,
 ): Promise<Prepared> {
-  const { ops, since } = request
-  mapErrors(() => spendOnEdits(ops, since.version > 0 && since.version < existing.head.version))
+  const { ops } = request
+  const named = namedVersion(existing, request)
+  const since = named ?? (await datedVersion(sources, existing, request))
+  mapErrors(() => spendOnEdits(ops, since < existing.head.version))
+  const view = await authorView(sources, existing, since, request)
   return {
-    ...(await authorView(sources, existing, since.version, request)),
+    ...view,
+    whenMade: named === undefined && view.past !== undefined ? since : undefined,
     converters: await convertersForOperations(sources, ops),
     branch: request.branch,
     examples: new Examples(existing.doc, declared),
     earlier: await restoredVersion(sources, existing, request),
   }
+}
+
+/** In a branch, version 0 of a named incarnation is the empty document. Otherwise it names no version. */
+function namedVersion({ head }: ExistingDocument, { since, branch }: OpsRequest): number | undefined {
+  if (since.version > 0) return since.version
+  return branch !== undefined && since.incarnation !== undefined ? documentAttributes(head).base : undefined
+}
+
+async function datedVersion(
+  { store, nowMs }: Sources,
+  { head }: ExistingDocument,
+  request: OpsRequest,
+): Promise<number> {
+  const [madeAtMs] = [request.madeAtMs].flat()
+  const isRevert = request.ops[0]?.type === 'revert'
+  if (madeAtMs === undefined || request.branch === undefined || isRevert) return head.version
+  return versionWhenMade(store, head, { madeAtMs, nowMs: nowMs(), seen: 0 })
 }
 
 /** Each edit is examined several times before it creates anything, and more often if it has to be merged. */

@@ -4,7 +4,6 @@ import type { DocumentHead, ListedValue, LogEntry } from '@joinery/sync'
 import type { Grants } from '../permissions/grant.ts'
 import { type Invitation, NO_GRANTS } from '../permissions/grant.ts'
 import type { DocumentState, DocumentType, LoggedOperation, Operation } from '../types.ts'
-import type { Holds } from './holds.ts'
 
 /** The values that lists show of a document, by field name or path. */
 export type ListedFields = Readonly<Record<string, ListedValue>>
@@ -19,6 +18,14 @@ export interface Listing {
    * loaded the document before it joined a list may write without updating them.
    */
   readonly at?: number | undefined
+}
+
+/** A version that compaction must keep. See `holds.ts`. */
+export interface Hold {
+  readonly branch: string
+  readonly version: number
+  /** The time of the last renewal. */
+  readonly atMs: number
 }
 
 export interface DocumentAttributes {
@@ -38,7 +45,8 @@ export interface DocumentAttributes {
   readonly invitations?: readonly Invitation[] | undefined
   /** Grants awaiting an owner's confirmation, if the document was closed after a restore. */
   readonly suspended?: Grants | undefined
-  readonly holds?: Holds | undefined
+  /** Only in data of earlier releases. */
+  readonly holds?: readonly Hold[] | undefined
   /** When deleted content or a log entry may expire next, or null if none will. Absent if that is not known. */
   readonly expiresAtMs?: number | null | undefined
 }
@@ -97,6 +105,11 @@ export function documentAttributes({ attributes: all }: Pick<DocumentHead, 'attr
     known.set(attributes, read)
   }
   return read
+}
+
+/** The version before the first entry of the log. */
+export function beginOf(head: DocumentHead): number {
+  return Math.max(head.compactedVersion, documentAttributes(head).base)
 }
 
 /** Returns a document's grants, or those at its deletion. Undefined if there is no document and none has left any. */

@@ -5,9 +5,9 @@ import { type Pacing, type Pause, pacedLog } from '../compaction/pacing.ts'
 import { CompactionQueue } from '../compaction/queue.ts'
 import { rememberedLog } from '../compaction/remembered-log.ts'
 import { inputBytes, type SnapshotBuilder, snapshotAt } from '../compaction/snapshot-at.ts'
-import { documentAttributes } from './attributes.ts'
+import { beginOf } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
-import { oldestHeld } from './holds.ts'
+import { holdsOf } from './holds.ts'
 import type { Cut, KeptVersions } from './kept-versions.ts'
 import { compactionPageEntriesMax, type ServiceLimits } from './limits.ts'
 import type { MakeRoom } from './loaded-document.ts'
@@ -52,6 +52,13 @@ const OVERLAP_BYTES_MAX = 1_048_576
 /** The number of versions to keep in the log. */
 type Kept = number | 'all'
 
+interface Rest {
+  /** The earliest time of the next compaction. */
+  readonly dueMs: number
+  /** What the last compaction kept, including holds. Remembered, so that a commit need not read them. */
+  readonly kept: Kept
+}
+
 /** The reason for a compaction. All fields are absent if an operator requested it. */
 interface Cause {
   readonly isBackground?: boolean
@@ -65,8 +72,8 @@ interface Cause {
 export class Compactor {
   readonly #options: CompactorOptions
   readonly #builder: SnapshotBuilder
-  /** For each recently compacted document, the earliest time of its next compaction. */
-  readonly #dueMs = new Map<string, number>()
+  /** The documents that were compacted recently. */
+  readonly #rests = new Map<string, Rest>()
   /** Documents whose compaction is postponed because the previous one was too recent. */
   readonly #putOff = new Map<string, DocumentHead>()
   /** Documents queued for compaction. One entry covers all writes made before the compaction starts. */
@@ -89,19 +96,17 @@ export class Compactor {
     return this.#options.limits.historyVersionsMin === Number.POSITIVE_INFINITY
   }
 
-  /** Returns how many versions to keep. Log consumers need at least one to notice that the document changed. */
-  #keptVersions(head: DocumentHead): number {
+  /** Returns how many versions to keep without holds. Log consumers need one to notice that the document changed. */
+  #keptVersions(head: DocumentHead): Kept {
     const { limits, hasLogReaders } = this.#options
-    const kept = limits.historyVersionsMin === 0 && hasLogReaders?.(head.key.tenant) ? 1 : limits.historyVersionsMin
-    return this.#withHeld(head, kept, LONG * kept)
+    if (this.#keepsAll) return 'all'
+    return limits.historyVersionsMin === 0 && hasLogReaders?.(head.key.tenant) ? 1 : limits.historyVersionsMin
   }
 
   /** Extends `kept` to the oldest held version among the last `reach` versions. */
-  #withHeld(head: DocumentHead, kept: number, reach: number): number {
-    const { holds } = documentAttributes(head)
-    if (holds === undefined) return kept
-    const versionMin = Math.max(beginOf(head), head.version - reach)
-    return Math.max(kept, head.version - oldestHeld(holds, versionMin, this.#options.nowMs()))
+  async #withHeld(head: DocumentHead, kept: number, reach: number): Promise<number> {
+    const holds = await holdsOf(this.#options.store, head, this.#options.nowMs())
+    return Math.max(kept, ...holds.map(({ version }) => head.version - version).filter((behind) => behind <= reach))
   }
 
   /**
@@ -111,13 +116,12 @@ export class Compactor {
   consider(head: DocumentHead, logBytes = 0): void {
     const { key } = head
     if (logBytes > this.#options.limits.documentBytesMax) this.#halve(head)
-    if (!this.#hasReached(head, 2) || this.#options.isExempt?.(key)) return
+    if (!hasReached(head, 2, this.#keptVersions(head)) || this.#options.isExempt?.(key)) return
     const name = nameOf(key)
     if (this.#queued.has(name)) return
-    const dueMs = this.#dueMs.get(name)
-    if (dueMs !== undefined && this.#options.nowMs() < dueMs && !this.#hasReached(head, LONG))
-      this.#putOff.set(name, head)
-    else void this.#foldBeside(name, key)
+    const rest = this.#rests.get(name)
+    if (rest && this.#options.nowMs() < rest.dueMs && !hasReached(head, LONG, rest.kept)) this.#putOff.set(name, head)
+    else void this.#foldBeside(name, head)
   }
 
   /** Compacts the older half of a log that has few versions but many bytes, as when a large value is overwritten. */
@@ -131,14 +135,8 @@ export class Compactor {
       .finally(() => this.#queued.delete(name))
   }
 
-  /** Returns whether a log has reached a multiple of the retained length. */
-  #hasReached(head: DocumentHead, multiple: number): boolean {
-    const kept = this.#keepsAll ? SNAPSHOT_BEHIND : this.#keptVersions(head)
-    const begin = this.#keepsAll ? Math.max(beginOf(head), head.snapshotVersion) : beginOf(head)
-    return head.version - begin >= multiple * kept
-  }
-
-  #foldBeside(name: string, key: DocumentKey): Promise<unknown> {
+  #foldBeside(name: string, found: DocumentHead): Promise<unknown> {
+    const { key } = found
     this.#putOff.delete(name)
     this.#queued.add(name)
     const { nowMs, limits, pacing } = this.#options
@@ -153,20 +151,25 @@ export class Compactor {
       const begunMs = nowMs()
       if (begunMs > this.#deadlineMs) return
       const soonestMs = begunMs + limits.compactionMsMin
-      this.#rest(name, soonestMs)
-      const keptOf = (head: DocumentHead): Kept => (this.#keepsAll ? 'all' : this.#keptVersions(head))
+      const usual = this.#keptVersions(found)
+      let kept = usual
+      this.#rest(name, { dueMs: soonestMs, kept })
+      const keptOf = async (head: DocumentHead): Promise<Kept> => {
+        if (usual !== 'all') kept = await this.#withHeld(head, usual, LONG * usual)
+        return kept
+      }
       await this.#foldNow(key, keptOf, { isBackground: true, allowOverlap, pause })
       const endedMs = nowMs()
-      this.#rest(name, Math.max(soonestMs, endedMs + REST * (endedMs - begunMs - pausedMs)))
+      this.#rest(name, { dueMs: Math.max(soonestMs, endedMs + REST * (endedMs - begunMs - pausedMs)), kept })
     }
     return this.#queue.run(name, task).catch((cause) => this.#failed(key, cause))
   }
 
-  /** Postpones a document's next compaction until `untilMs`, and drops expired postponements. */
-  #rest(name: string, untilMs: number): void {
+  /** Postpones a document's next compaction, and drops expired postponements. */
+  #rest(name: string, rest: Rest): void {
     const nowMs = this.#options.nowMs()
-    for (const [other, dueMs] of this.#dueMs) if (dueMs <= nowMs) this.#dueMs.delete(other)
-    this.#dueMs.set(name, untilMs)
+    for (const [other, { dueMs }] of this.#rests) if (dueMs <= nowMs) this.#rests.delete(other)
+    this.#rests.set(name, rest)
   }
 
   /**
@@ -202,7 +205,7 @@ export class Compactor {
     if (isExempt?.(key)) return nowMs()
     const keptOf = (now: DocumentHead) => this.#withHeld(now, now.version - upTo, now.version)
     await this.#queue.run(nameOf(key), () => this.#foldNow(key, keptOf, { isBackground: true, isOversized: true }))
-    return keptOf(head) > head.version - upTo ? nowMs() : dueMs
+    return (await keptOf(head)) > head.version - upTo ? nowMs() : dueMs
   }
 
   /** Runs a task that rewrites a document's history, while this server does not compact the document. */
@@ -210,14 +213,19 @@ export class Compactor {
     return this.#queue.run(nameOf(key), task)
   }
 
-  async #foldNow(key: DocumentKey, keptOf: (head: DocumentHead) => Kept, cause: Cause = {}): Promise<boolean> {
+  async #foldNow(
+    key: DocumentKey,
+    keptOf: (head: DocumentHead) => Kept | Promise<Kept>,
+    cause: Cause = {},
+  ): Promise<boolean> {
     for (let attempt = 1; ; attempt += 1) {
       const head = await this.#options.store.head(key)
       if (head === undefined || head.deleted) return false
+      const kept = await keptOf(head)
       // Recheck the log length: this compaction may have been queued before the previous one truncated the log.
-      if (cause.isBackground && !cause.isOversized && !this.#hasReached(head, 2)) return false
+      if (cause.isBackground && !cause.isOversized && !hasReached(head, 2, kept)) return false
       try {
-        return await this.#fold(head, keptOf(head), cause)
+        return await this.#fold(head, kept, cause)
       } catch (error) {
         if (!isConflict(error) || attempt === FOLD_ATTEMPTS_MAX) throw error
       }
@@ -236,14 +244,14 @@ export class Compactor {
     await this.#queue.idle()
     for (const [name, head] of [...this.#putOff]) {
       if (nowMs() >= this.#deadlineMs) break
-      await this.#foldBeside(name, head.key)
+      await this.#foldBeside(name, head)
     }
     await this.#builder.stop?.()
   }
 
   /** Returns undefined if the compaction is short, if somebody waits for it, or if compactions have fallen behind. */
-  #pauseFor(head: DocumentHead, { pause }: Cause): Pause | undefined {
-    const isUrgent = this.#queue.hasBacklog || this.#hasReached(head, URGENT)
+  #pauseFor(head: DocumentHead, kept: Kept, { pause }: Cause): Pause | undefined {
+    const isUrgent = this.#queue.hasBacklog || hasReached(head, URGENT, kept)
     const isShort = head.version - beginOf(head) <= 2 * compactionPageEntriesMax
     return isUrgent || isShort ? undefined : pause
   }
@@ -258,7 +266,7 @@ export class Compactor {
     await this.#options.makeRoom?.(key)
     const stored = await store.snapshot(key)
     if (inputBytes({ head, stored, version }) <= OVERLAP_BYTES_MAX) allowOverlap?.()
-    const pause = this.#pauseFor(head, cause)
+    const pause = this.#pauseFor(head, kept, cause)
     const remembered = rememberedLog(store, version)
     const log = pause ? pacedLog(remembered, pause) : remembered
     const snapshotAt: Cut['snapshotAt'] = (at, earlier) =>
@@ -286,7 +294,8 @@ export class Compactor {
   }
 }
 
-/** The version before the first entry of the log. */
-function beginOf(head: DocumentHead): number {
-  return Math.max(head.compactedVersion, documentAttributes(head).base)
+/** Returns whether a log has reached a multiple of the retained length. */
+function hasReached(head: DocumentHead, multiple: number, kept: Kept): boolean {
+  if (kept !== 'all') return head.version - beginOf(head) >= multiple * kept
+  return head.version - Math.max(beginOf(head), head.snapshotVersion) >= multiple * SNAPSHOT_BEHIND
 }

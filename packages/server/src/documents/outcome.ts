@@ -29,8 +29,6 @@ export interface Outcome<A> {
   readonly invitations?: DocumentAttributes['invitations']
   /** The document's new suspended grants. Absent if unchanged; null removes them. */
   readonly suspended?: Grants | null | undefined
-  /** The document's new holds. Absent if unchanged. */
-  readonly holds?: DocumentAttributes['holds']
   /** When the document is due for expiry. Absent if unchanged. */
   readonly expiresAtMs?: number | undefined
   /** The time of recovery, if this write recovers a lost document. See `DocumentAttributes`. */
@@ -85,7 +83,7 @@ export const nothingListed: Wanted = { fields: [], isShared: false }
 export function headAfter(
   loaded: LoadedDocument | undefined,
   key: DocumentKey,
-  { doc, type, entries, access, invitations, suspended, holds, lossAt, expiresAtMs }: Omit<Outcome<unknown>, 'answer'>,
+  { doc, type, entries, access, invitations, suspended, lossAt, expiresAtMs }: Omit<Outcome<unknown>, 'answer'>,
   wanted: Wanted = nothingListed,
 ): HeadAfter {
   const before = loaded?.head
@@ -99,7 +97,6 @@ export function headAfter(
     const changed = {
       ...(access && { access }),
       ...(invitations && { invitations }),
-      ...(holds && { holds }),
       ...(expiresAtMs && { expiresAtMs }),
       ...(suspended !== undefined && { suspended: suspended ?? undefined }),
     }
@@ -113,7 +110,6 @@ export function headAfter(
     predecessors,
     access: access ?? NO_GRANTS,
     suspended: suspended ?? undefined,
-    holds,
     lossAt,
     expiresAtMs,
   })

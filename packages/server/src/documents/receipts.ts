@@ -26,6 +26,7 @@ interface Slot {
 export interface ShortAnswer extends DocumentState {
   readonly created?: boolean
   readonly createdIds?: readonly string[]
+  readonly since?: number
 }
 
 /** A stored response, or only its metadata if it was too long or was erased. */
@@ -103,9 +104,10 @@ export function requireOpaqueKey(caller: Caller, idempotency: Idempotency | unde
   throw new ServerError('IDEMPOTENCY_STALE', detail, { extra: { highest } })
 }
 
-function shortened({ id, type, version, incarnation, storeId, created, createdIds }: ShortAnswer): ShortAnswer {
+function shortened(answer: ShortAnswer): ShortAnswer {
+  const { id, type, version, incarnation, storeId, created, createdIds, since } = answer
   const made = { ...(created !== undefined && { created }), ...(createdIds && { createdIds }) }
-  return { id, type, version, incarnation, storeId, ...made }
+  return { id, type, version, incarnation, storeId, ...made, ...(since !== undefined && { since }) }
 }
 
 const PAGE = 100

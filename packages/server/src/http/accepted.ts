@@ -8,19 +8,25 @@ import { eachId } from '../documents/ids.ts'
 import { yieldToEventLoop } from '../documents/yield-to-event-loop.ts'
 import { ServerError } from '../errors.ts'
 import { percentDecoded } from '../percent-decoded.ts'
-import type { IdRun } from '../types.ts'
+import type { IdRun, QueueOptions } from '../types.ts'
 
 export interface Accepted {
   /** `ids=runs`: the caller accepts ids as runs, each a first id and a count. */
   readonly idRuns: boolean
   /** `changes=VERSION`: the caller has that version's value and needs only the changes since then. */
   readonly changesFrom: number | undefined
+  /** `hold=VERSION` and `now=MS`. They differ between attempts, so they cannot be in the body of a repeated request. */
+  readonly queue: QueueOptions
 }
 
 export function acceptedBy(accept = ''): Accepted {
   const parameters = accept.split(/[;,]/).map((part) => part.trim())
-  const version = parameters.map((part) => /^changes=(\d{1,15})$/.exec(part)?.[1]).find((found) => found !== undefined)
-  return { idRuns: parameters.includes('ids=runs'), changesFrom: version === undefined ? undefined : Number(version) }
+  const numberOf = (name: string): number | undefined => {
+    const digits = parameters.map((part) => /^(\w+)=(\d{1,15})$/.exec(part)).find((found) => found?.[1] === name)?.[2]
+    return digits === undefined ? undefined : Number(digits)
+  }
+  const queue = { holdsFrom: numberOf('hold'), sentAtMs: numberOf('now') }
+  return { idRuns: parameters.includes('ids=runs'), changesFrom: numberOf('changes'), queue }
 }
 
 /** Throws `UNAUTHENTICATED` if the percent-encoded `by=SUBJECT` parameter differs from the signed-in subject. */

@@ -51,6 +51,7 @@ export class ReplicaService implements DocumentApi {
   }
 
   async put(caller: Caller, id: string, request: PutRequest): Promise<PutAnswer> {
+    refuseUnsupported({ branch: request.branch, madeAtMs: request.madeAtMs })
     const { doc, created } = await this.#write(caller, id, {
       request,
       converters: await convertersFor({ loadConverters }, request.value),

@@ -52,7 +52,7 @@ export async function authorView(
   request: Request,
 ): Promise<AuthorView> {
   const { head, doc } = existing
-  if (since === 0 || since >= head.version) return PRESENT
+  if (since >= head.version) return PRESENT
   const branch = request.branch === undefined ? undefined : await branches.open(existing, request.branch, since)
   if (request.branch !== undefined && branch === undefined) return PRESENT
   const setsValue = (op: Operation): boolean => setsContainer(targetOf(doc, request.type, op), innermost(op))

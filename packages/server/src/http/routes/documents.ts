@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
 import { pageOf } from '../page-of.ts'
 import { documentType, jsonValue } from '../schemas/operations.ts'
-import { atVersion, bytes, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
+import { atVersion, bytes, ids, message, noQuery, pageLimit, queuedPut, recordIds } from '../schemas/requests.ts'
 import type { DocumentRoutes } from './document-routes.ts'
 
 const DOCUMENT = '/v1/docs/{docID}'
@@ -27,12 +27,18 @@ function addPut(to: DocumentRoutes): void {
     description:
       'An existing document is reset and the new value is written in a single change. Records are preserved, matched by `$id` or by content.',
     query: noQuery,
-    body: z.strictObject({ type: documentType, value: jsonValue, message }).meta(
-      component('PutRequest', {
-        description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
-        example: { type: 'orset', value: ['buy-milk'] },
-      }),
-    ),
+    body: z
+      .strictObject({ type: documentType, value: jsonValue, message, ...queuedPut })
+      .refine(
+        ({ madeAtMs, since, branch }) => madeAtMs !== undefined || (since ?? branch) === undefined,
+        '"since" and "branch" need "madeAtMs"',
+      )
+      .meta(
+        component('PutRequest', {
+          description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
+          example: { type: 'orset', value: ['buy-milk'] },
+        }),
+      ),
     answers: {
       200: { description: 'Overwritten.', schema: 'documentValue' },
       201: { description: 'Created.', schema: 'documentValue' },
@@ -45,13 +51,19 @@ function addPut(to: DocumentRoutes): void {
       'TYPE_MISMATCH',
       'VALUE_UNREACHABLE',
       'OP_INVALID',
+      'PRECONDITION_FAILED',
+      'SINCE_COMPACTED',
+      'SINCE_UNKNOWN',
+      'CONTENT_PURGED',
       'LIMIT_EXCEEDED',
       'IDEMPOTENCY_STALE',
       'IDEMPOTENCY_MISMATCH',
     ],
-    async handle({ caller, document, body, idempotency, conditions }, service) {
-      const precondition = preconditionOf(conditions)
-      const { created, ...answer } = await service.put(caller, document, { ...body, idempotency, precondition })
+    async handle({ caller, document, body, idempotency, conditions, accepted }, service) {
+      const { since: version = 0, storeId, incarnation, ...members } = body
+      const since = { version, storeId, incarnation }
+      const request = { ...members, ...accepted.queue, since, idempotency, precondition: preconditionOf(conditions) }
+      const { created, ...answer } = await service.put(caller, document, request)
       const location = created ? { Location: `${mountPath}/v1/docs/${encodeURIComponent(document)}` } : {}
       return { status: created ? 201 : 200, body: answer, headers: { ETag: entityTag(answer), ...location } }
     },
@@ -68,8 +80,8 @@ function addGet(to: DocumentRoutes): void {
     query: z.strictObject({ ids, recordIds, bytes, version: atVersion }),
     answers: { 200: { description: 'The document.', schema: 'documentValue' } },
     refusals: ['DOCUMENT_ENCRYPTED', 'NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'CONDITION_FAILED'],
-    async handle({ caller, document, query, conditions }, service) {
-      const found = await service.get(caller, document, query)
+    async handle({ caller, document, query, conditions, accepted }, service) {
+      const found = await service.get(caller, document, { ...query, holdsFrom: accepted.queue.holdsFrom })
       const headers = { ETag: entityTag(found) }
       return isKnown(conditions, found)
         ? { status: 304, body: undefined, headers }

@@ -51,6 +51,7 @@ export function addOperationRoute(to: DocumentRoutes): void {
       const { since: version = 0, storeId, incarnation, ...request } = body
       const answer = await service.ops(caller, document, {
         ...request,
+        ...accepted.queue,
         since: { version, storeId, incarnation },
         withoutSnapshot: query.snapshot === false,
         withIds: query.ids,

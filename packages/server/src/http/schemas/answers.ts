@@ -45,8 +45,12 @@ const bytes = z
 
 export const documentState: z.ZodType<unknown> = stateShape.meta(component('DocumentState'))
 
+const since = z.number().int().optional().meta({
+  description: 'The earlier version to which a write was applied because of its `madeAtMs`.',
+})
+
 export const documentValue: z.ZodType<unknown> = stateShape
-  .extend({ value: jsonValue, ids, idRuns, bytes })
+  .extend({ value: jsonValue, since, ids, idRuns, bytes })
   .meta(component('DocumentValue'))
 
 export const richTextValue: z.ZodType<unknown> = stateShape
@@ -142,6 +146,7 @@ const logged = {
 export const opsAnswer: z.ZodType<unknown> = stateShape
   .extend({
     snapshot: jsonValue.optional(),
+    since,
     ids,
     idRuns,
     changes,

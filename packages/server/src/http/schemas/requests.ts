@@ -21,24 +21,47 @@ export const message: z.ZodType<string | undefined> = z
   .optional()
   .meta({ description: 'A description of the change, shown in the document history.' })
 
+const versionNumber = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional()
+const branchName = z.string().min(1).max(BRANCH_LENGTH_MAX).optional()
+const timeMs = z.number().min(1)
+const storeId = z.string().optional().meta({ description: 'The `storeId` of the response that `since` comes from.' })
+const incarnation = z.string().optional().meta({ description: 'The `incarnation` of the version in `since`.' })
+
+/** The members with which a PUT says when it was made. */
+export const queuedPut: Readonly<
+  Record<'madeAtMs' | 'since', z.ZodOptional<z.ZodNumber>> &
+    Record<'branch' | 'storeId' | 'incarnation', z.ZodOptional<z.ZodString>>
+> = {
+  madeAtMs: timeMs.optional().meta({
+    description: 'When the value was written, in milliseconds since 1970. What others have written since then stays.',
+  }),
+  since: versionNumber.meta({ description: 'With `madeAtMs`, a version that is replaced whatever the clocks say.' }),
+  branch: branchName.meta({ description: "With `madeAtMs`, names a sequence of this node's requests." }),
+  storeId,
+  incarnation,
+}
+
 /** Returns the body schema for operation requests: a union discriminated by `type`. */
 export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<OpsBody> {
   const base = {
-    since: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional().meta({
+    since: versionNumber.meta({
       description: 'The version that the operations are based on. If 0 or absent, the current version.',
     }),
-    branch: z.string().min(1).max(BRANCH_LENGTH_MAX).optional().meta({
+    branch: branchName.meta({
       description: "Names a sequence of this node's requests. Each builds on `since` and on the earlier ones.",
     }),
     hold: z.boolean().optional().meta({
       description:
-        'Keeps `since` from being compacted for a week, in place of the version that the branch held before.',
+        'Keeps `since` from being compacted for 30 days, in place of the version that the branch held before.',
     }),
-    madeAtMs: z.number().min(1).optional().meta({
-      description: 'When the operations were made, in milliseconds since 1970. Default and maximum: now.',
-    }),
-    storeId: z.string().optional().meta({ description: 'The `storeId` of the response that `since` comes from.' }),
-    incarnation: z.string().optional().meta({ description: 'The `incarnation` of the version in `since`.' }),
+    madeAtMs: z
+      .union([timeMs, z.array(timeMs).max(opsMax)])
+      .optional()
+      .meta({
+        description: 'When all operations were made, or each, in milliseconds since 1970. Default and maximum: now.',
+      }),
+    storeId,
+    incarnation,
     message,
   }
   const bodyOf = (type: DocumentType, op: z.ZodType<Operation>): z.ZodObject =>
