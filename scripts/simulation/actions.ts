@@ -1,4 +1,5 @@
 /** Everything that a step can do. */
+import { passDays } from './absences.ts'
 import { damageDevice, damageServer, damageSyncedServer } from './damage.ts'
 import { editInPage, editOverHttp, purge, revert, wishes } from './edits.ts'
 import { attach, damageFiles } from './files.ts'
@@ -124,6 +125,7 @@ export const actions: Readonly<Record<string, Action>> = {
     page.device.line.restore()
     return page.run(() => page.client.connectNow())
   }),
+  passDays: action(1, ['absences'], passDays),
   cutPeers: action(1, ['webrtc'], ({ network }) => network.cut()),
   stallPeers: action(1, ['webrtc'], ({ network }) => network.hold()),
   heal: action(4, [], (world) => world.heal()),

@@ -32,7 +32,9 @@ function checkRefusals({ backEnd, features, ledger }: World): void {
     if (refusals.length > 0 && !reasons.some((each) => features.has(each)))
       throw new Violation('refused', `${refusals}`)
   }
-  requireReason(backEnd.refusals(), ['compaction', 'restore', 'damage', 'recreation', 'migration'])
+  const mayLackHold = backEnd.daysPassed > 30 || (features.has('compaction') && features.has('failingDisks'))
+  const refusals = backEnd.refusals().filter((code) => !(mayLackHold && /SINCE_COMPACTED|CLIENT_UNRESOLVED/.test(code)))
+  requireReason(refusals, ['restore', 'damage', 'recreation', 'migration'])
   requireReason(
     [...ledger.refusals],
     ['guarded', 'revocation', 'restore', 'damage', 'recreation', 'webrtc', 'migration'],

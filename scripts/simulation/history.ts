@@ -68,6 +68,8 @@ export const SHARES = {
   purges: 25,
   /** The server's clock jumps, and is corrected. */
   serverClock: 12,
+  /** Days or weeks pass, also while devices and the back end are away. */
+  absences: 15,
 } as const
 
 export type Field = (typeof FIELDS)[number]

@@ -3,6 +3,7 @@ import { EditorView, runScopeHandlers } from '@codemirror/view'
 import { Doc, defineSchema, lww, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { expect, onTestFinished, test } from 'vitest'
+import { editable } from '../../client/test/support/editable.ts'
 import { sharedText, undoKeys } from '../src/index.ts'
 
 const schema = defineSchema({ notes: text(), status: lww<string>() })
@@ -11,21 +12,12 @@ first.change(({ notes }) => notes.set('Pay 100 euros'))
 
 async function open(name: string) {
   const doc = Doc.load(first.snapshot(), { schema, actor: newActor(name) })
-  const access = {
-    isWriter: true,
-    changed: () => {},
-    mayWrite: () => access.isWriter,
-    subscribe(changed: () => void) {
-      access.changed = changed
-      return () => {}
-    },
-  }
-  const live = Object.assign(doc, { access, undo: doc.undoManager({ groupMs: 0 }) })
+  const live = editable(doc)
   const extensions = [sharedText(live, ({ notes }) => notes), undoKeys(), EditorView.scrollHandler.of(() => true)]
   const view = new EditorView({ extensions })
   onTestFinished(() => view.destroy())
   await expect.poll(() => `${view.state.doc}`).toBe('Pay 100 euros')
-  return { doc, view, access }
+  return { doc, view, access: live.access }
 }
 
 test('two numbers that are typed over one stay apart', async () => {

@@ -268,7 +268,7 @@ describe('refusals', () => {
     expect(BigInt(after![1]!) <= BigInt(right) * 1_000_000n).toBe(true)
     expect(BigInt(after![0]!) <= BigInt(after![1]!)).toBe(true)
     expect(server.ask(1).key).toBe(server.ask(0).key)
-    await client.pushOps('r', 'lww', [{ set: 3 }])
+    await client.pushOps('s', 'lww', [{ set: 3 }])
     await client.flush()
     const [third] = server.ask(2).body.ops as { ts_unix_ns: string }[]
     expect(BigInt(third!.ts_unix_ns) - BigInt(right) * 1_000_000n < 1_000_000_000n).toBe(true)

@@ -4,6 +4,7 @@ import { newActor } from '@joinery/core/system'
 import { EditorState } from 'prosemirror-state'
 import { EditorView } from 'prosemirror-view'
 import { expect, onTestFinished, test } from 'vitest'
+import { editable } from '../../client/test/support/editable.ts'
 import { richTextPlugin, undoCommand } from '../src/index.ts'
 import { nodes } from './editor.ts'
 
@@ -11,21 +12,12 @@ async function open() {
   const schema = defineSchema({ body: richText(), status: lww<string>() })
   const doc = new Doc({ schema, actor: newActor('ann'), incarnation: 'a' })
   doc.change(({ body }) => body.insert(0, 'Hello'))
-  const access = {
-    isWriter: true,
-    changed: () => {},
-    mayWrite: () => access.isWriter,
-    subscribe(changed: () => void) {
-      access.changed = changed
-      return () => {}
-    },
-  }
-  const live = Object.assign(doc, { access, undo: doc.undoManager({ groupMs: 0 }) })
+  const live = editable(doc)
   const state = EditorState.create({ schema: nodes, plugins: [richTextPlugin(live, ({ body }) => body)] })
   const view = new EditorView(document.createElement('div'), { state })
   onTestFinished(() => view.destroy())
   await expect.poll(() => view.state.doc.textContent).toBe('Hello')
-  return { doc, view, access }
+  return { doc, view, access: live.access }
 }
 
 test('the editor is editable only while the user may write', async () => {

@@ -7,6 +7,7 @@ import { seededRandom } from '../../../packages/testing/src/random.ts'
 const START_MS = 1.8e12
 /** The simulated time within which anything must finish once the faults have ended. */
 const PATIENCE_MS = 180_000
+const OVERDUE_MS = 1_000
 const TASKS_PER_INSTANT_MAX = 100_000
 
 const { setImmediate: realImmediate } = globalThis
@@ -36,7 +37,7 @@ export class Process {
 export const environment = new Process()
 
 interface Task {
-  readonly dueMs: number
+  dueMs: number
   readonly process: Process
   readonly run: () => void
 }
@@ -108,6 +109,12 @@ class Scheduler {
     const endMs = this.nowMs + ms
     while (await this.#runNext(endMs));
     this.nowMs = endMs
+  }
+
+  /** Suspends all machines for a while. Their timers fire once, after the messages that were under way. */
+  skip(ms: number): void {
+    for (const task of this.#tasks) task.dueMs = Math.min(task.dueMs, this.nowMs + OVERDUE_MS) + ms
+    this.nowMs += ms
   }
 
   async until(holds: () => boolean, describe: () => string): Promise<void> {

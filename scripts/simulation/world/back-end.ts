@@ -9,6 +9,8 @@ import { BACK_END_KEY } from './server.ts'
 export class BackEnd {
   readonly line: Line
   client!: HttpClient
+  /** A hold lasts 30 days. */
+  daysPassed = 0
   readonly #ledger: Ledger
   readonly #records = new Map<string, string>()
   readonly #edits = new Map<number, Edit>()

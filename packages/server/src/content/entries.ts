@@ -1,7 +1,7 @@
 /** Applies a request's operations to a document, and creates a log entry for each resulting change. */
 
-import type { Doc } from '@joinery/core'
-import { RESTORE_AUTHOR } from '@joinery/core/internal'
+import { type Doc, OrMap } from '@joinery/core'
+import { isEditedElsewhereAfter, RESTORE_AUTHOR } from '@joinery/core/internal'
 import { IdList, type NewEntry, OperationError } from '@joinery/sync'
 import { mapErrors } from '@joinery/sync/internal'
 import { entryAttributes, type Moment, optionsOf } from '../api/entries.ts'
@@ -12,7 +12,7 @@ import type { WriteContext } from './records/context.ts'
 import { Examples } from './records/examples.ts'
 import { applyTo } from './records/operations.ts'
 import { restoreDocument } from './records/restore.ts'
-import { editsOf, withMembers } from './since/edits.ts'
+import { editsOf } from './since/edits.ts'
 import type { OfflineCopy } from './since/offline-copy.ts'
 import { splitTests } from './since/patch-tests.ts'
 import type { Part } from './since/plan.ts'
@@ -88,17 +88,17 @@ function changesOf(caller: Caller, doc: Doc, task: Task & Part, moment: Moment):
     const merged = copy && task.isOnCopy ? changeBoth(caller, doc, copy, part, moment) : undefined
     made.push(...(merged ?? [changePresent(caller, doc, part, moment)]))
   }
-  if (newer !== undefined) {
-    made.push(changePresent(caller, doc, { ...task, op: stamped(newer, moment), view: seeingAll(task.view) }, moment))
+  if (newer !== undefined && !isOutdatedSet(doc, task.type, newer, moment)) {
+    made.push(changePresent(caller, doc, { ...task, op: newer, view: seeingAll(task.view) }, moment))
   }
   return made
 }
 
-/** Gives a map's `set` its date as a timestamp, because the current document would count newer values as seen. */
-function stamped(op: Operation, { madeAtMs, nowMs }: Moment): Operation {
-  const { type, key, ts_unix_ns: given } = innermost(op)
-  if (type !== 'set' || key === undefined || given || madeAtMs === undefined || madeAtMs >= nowMs) return op
-  return withMembers(op, { ts_unix_ns: `${Math.floor(madeAtMs * 1000)}000` })
+/** Whether a device has edited a map's key after a `set` of it was made. Applying the `set` would ignore its date. */
+function isOutdatedSet(doc: Doc, type: DocumentType, op: Operation, { madeAtMs }: Moment): boolean {
+  const [map, { type: kind, key }] = [targetOf(doc, type, op), innermost(op)]
+  const isSet = map instanceof OrMap && kind === 'set' && typeof key === 'string'
+  return isSet && madeAtMs !== undefined && isEditedElsewhereAfter(map, key, madeAtMs * 1000)
 }
 
 /** Applies the operation to a copy at version `since`, then writes to `doc` any effects that merging would miss. */

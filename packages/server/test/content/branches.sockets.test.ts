@@ -133,17 +133,17 @@ test('a held version outlasts typing and restarts, until the branch holds a late
   expect(await type(10)).toBeGreaterThan(100)
 })
 
-test('holding the same version again writes nothing', async () => {
+test('a hold adds no version', async () => {
   const { hold } = await holding()
-  expect([(await hold(1)).version, (await hold(2)).version]).toEqual([2, 2])
+  expect([(await hold(1)).version, (await hold(1)).version]).toEqual([1, 1])
 })
 
 test('a hold ends when the log is fifty times as long as usual', async () => {
   const { type } = await holding()
-  expect([await type(190), await type(20)]).toEqual([0, 208])
+  expect([await type(190), await type(20)]).toEqual([0, 207])
 })
 
-test('a hold ends after a week', async () => {
+test('a hold ends after 30 days', async () => {
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
   const { type } = await holding()
@@ -151,7 +151,7 @@ test('a hold ends after a week', async () => {
     vi.setSystemTime(Date.now() + days * 86_400_000)
     return type(20)
   }
-  expect([await typeAfter(7), await typeAfter(1)]).toEqual([0, 38])
+  expect([await typeAfter(30), await typeAfter(1)]).toEqual([0, 37])
 })
 
 test.each([

@@ -1,5 +1,5 @@
 /** Endpoints that write, read, delete and list documents. */
-import { component } from '@joinery/http'
+import { component, HttpError } from '@joinery/http'
 import * as z from 'zod'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
 import { pageOf } from '../page-of.ts'
@@ -27,18 +27,12 @@ function addPut(to: DocumentRoutes): void {
     description:
       'An existing document is reset and the new value is written in a single change. Records are preserved, matched by `$id` or by content.',
     query: noQuery,
-    body: z
-      .strictObject({ type: documentType, value: jsonValue, message, ...queuedPut })
-      .refine(
-        ({ madeAtMs, since, branch }) => madeAtMs !== undefined || (since ?? branch) === undefined,
-        '"since" and "branch" need "madeAtMs"',
-      )
-      .meta(
-        component('PutRequest', {
-          description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
-          example: { type: 'orset', value: ['buy-milk'] },
-        }),
-      ),
+    body: z.strictObject({ type: documentType, value: jsonValue, message, ...queuedPut }).meta(
+      component('PutRequest', {
+        description: `\`value\` is the JSON value of the type; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
+        example: { type: 'orset', value: ['buy-milk'] },
+      }),
+    ),
     answers: {
       200: { description: 'Overwritten.', schema: 'documentValue' },
       201: { description: 'Created.', schema: 'documentValue' },
@@ -61,6 +55,9 @@ function addPut(to: DocumentRoutes): void {
     ],
     async handle({ caller, document, body, idempotency, conditions, accepted }, service) {
       const { since: version = 0, storeId, incarnation, ...members } = body
+      if (body.madeAtMs === undefined && (body.since ?? body.branch) !== undefined) {
+        throw new HttpError('BODY_INVALID', 'in a PUT, "since" and "branch" need "madeAtMs"')
+      }
       const since = { version, storeId, incarnation }
       const request = { ...members, ...accepted.queue, since, idempotency, precondition: preconditionOf(conditions) }
       const { created, ...answer } = await service.put(caller, document, request)
