@@ -172,7 +172,10 @@ export interface ContentRequests {
 
 /** A client of the HTTP API that queues writes locally and sends them when the server is reachable. */
 export interface HttpClient {
-  /** Queues a full value that creates or overwrites the document. Resolves once the request is stored locally. */
+  /**
+   * Queues a full value that creates or overwrites the document. What others write after this call stays. Resolves once
+   * the request is stored locally.
+   */
   put(id: string, type: DocumentType | LaterType, value: JsonValue): Promise<Mutation>
   /** Queues the deletion of a document. */
   remove(id: string): Promise<Mutation>

@@ -1,6 +1,6 @@
 /**
- * Parses `Accept` parameters, which select response formats and name the user a request is for. They are carried in
- * `Accept` because browsers may send that header to any origin.
+ * Parses `Accept` parameters, which select response formats, take holds and name the user a request is for. They
+ * are carried in `Accept` because browsers may send that header to any origin.
  */
 
 import { batches } from '@joinery/core/internal'

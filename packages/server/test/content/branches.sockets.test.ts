@@ -190,3 +190,11 @@ test.each([
   await compact(keepVersions)
   expect(await queued(insert(1, 'a'))).toMatchObject(expected)
 })
+
+test('an index in a path is refused once its version is compacted, instead of finding another record', async () => {
+  const { compact, post, other } = await start()
+  await other({ path: ['cards'], of: 'rga', type: 'create', index: 0, values: { notes: 'New.' } })
+  await compact(0)
+  const edit = { ...insert(0, 'Big '), path: ['cards', 0, 'notes'] }
+  expect((await post('backend', { since: 1, ops: [edit] })).code).toBe('SINCE_COMPACTED')
+})

@@ -22,6 +22,7 @@ import {
 import { childOf, containerSpec, tagOf } from '@joinery/core/internal'
 import { applyOperation, mapErrors, type OperationContext } from './apply-operation.ts'
 import { type DocumentType, invalid, type Operation, type OperationType, operationType } from './operation.ts'
+import { idsOf } from './sequence-operations.ts'
 import { writeValue } from './write-value.ts'
 
 /** The name of the root field of a single-container document. */
@@ -138,7 +139,8 @@ function openStep(at: Container, step: JsonValue, named: TypeName | undefined, t
 }
 
 function openElement(at: Rga, step: JsonValue, context: OperationContext): Container {
-  const id = typeof step === 'number' ? (context.seenIds?.(at).ids?.at(step) ?? step) : step
+  const seen = typeof step === 'number' ? context.seenIds?.(at) : undefined
+  const id = (seen && idsOf(seen).at(step as number)) ?? step
   // Throw a distinct error if the id is unknown rather than deleted, because a later retry may succeed.
   if (typeof id === 'string') at.resolveCursor(`<${id}`)
   const index = typeof id === 'number' ? id : typeof id === 'string' ? at.indexOf(id) : undefined
