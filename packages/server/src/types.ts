@@ -140,7 +140,7 @@ export interface OpsRequest extends QueueOptions {
   readonly branch?: string | undefined
   /** Keeps `since` from being compacted for 30 days, in place of the version that the branch held before. */
   readonly hold?: boolean | undefined
-  /** When all operations were made, or each, in milliseconds since 1970. Decides conflicts. Default and maximum: now. */
+  /** When all operations were made, or each, in milliseconds since 1970, to decide conflicts. At most now. */
   readonly madeAtMs?: number | readonly number[] | undefined
   /** The operations to apply, in order. May be empty, to fetch only what is new. */
   readonly ops: readonly Operation[]

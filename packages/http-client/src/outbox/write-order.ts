@@ -1,6 +1,6 @@
 /**
- * Keeps a client's own writes in order. The server dates a whole value after all that it replaces, so a later write to a
- * part of one could lose with its timestamp. Such a write gets none.
+ * Keeps a client's own writes in order. The server dates a whole value after all that it replaces, so a later write to
+ * a part of one could lose with its timestamp. Such a write gets none.
  */
 import type { Operation } from '@joinery/sync'
 import { type Path, targetOf } from '../view/touches.ts'

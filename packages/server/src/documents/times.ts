@@ -20,7 +20,8 @@ export function checkTime(
 }
 
 /**
- * The limit for the times inside a change or snapshot, which their author cannot correct. It only leaves room for later
- * writes, and grows, so that a write at the limit can be overwritten.
+ * The limit for the times inside a change or snapshot, which their author cannot correct: an undo or a move keeps the
+ * time of a wrong clock. It only leaves room for later writes, and grows, so that a write at the limit can be
+ * overwritten.
  */
 export const writeTimeMax = (nowMs: number): number => limits.timeMicrosMax + nowMs * 1000

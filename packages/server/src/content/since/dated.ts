@@ -50,7 +50,7 @@ export interface OtherPuts {
   readonly hasLater: boolean
 }
 
-/** Finds the PUTs of others after a version. Two whole documents do not merge: the one made later replaces the other. */
+/** Finds the PUTs of others after a version. Two whole documents do not merge: the later replaces the other. */
 export async function otherPuts(
   store: Store,
   head: DocumentHead,
