@@ -37,7 +37,9 @@ function rebaseIndex(op: Operation, before: Elements, after: Elements): Operatio
   const alignment = isArray(before) ? alignLists(before, after as JsonValue[]) : alignTexts(before, after as string)
   const index = op.index as number
   if (op.type !== 'delete') {
-    const gap = gapAt(alignment, index)
+    // Content does not tell which of two elements has moved, so the insertion must keep its side of all of them.
+    const gap = alignment.slice(0, index).reduce<number>((end, to = -1) => Math.max(end, to + 1), 0)
+    if (alignment.slice(index).some((to) => isFound(to) && to < gap)) return undefined
     const lostSpace = typeof after === 'string' && before[index - 1] === ' ' && !isFound(alignment[index - 1])
     return { ...op, index: lostSpace ? wordStartFrom(after, gap) : gap }
   }
