@@ -17,7 +17,7 @@ export { insertTyped } from './containers/text.ts'
 export { storedParts, type Unsent } from './conversion/batches.ts'
 export { closingReplica, closureBy } from './conversion/closed-fields.ts'
 export { ANY_LEVEL, atLevel, levelOf, schemaLevel, withLevel } from './conversion/levels.ts'
-export { isOutdated } from './conversion/outdated.ts'
+export { isClosed, isOutdated } from './conversion/outdated.ts'
 export {
   BareDoc,
   diffOf,

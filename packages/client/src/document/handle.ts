@@ -98,7 +98,13 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#access = new DocumentAccess(() => this.replica.access)
     this.access = facadeOf(this.#access, ['role', 'reason', 'mayWrite', 'subscribe'])
     this.#status = new Watched(() =>
-      this.#statusReader.read(this.replica, options.connection(), this.#loadError, hookOf(parts, 'migration')),
+      this.#statusReader.read(
+        this.replica,
+        options.schema,
+        options.connection(),
+        this.#loadError,
+        hookOf(parts, 'migration'),
+      ),
     )
     this.ready = replicas.loaded().then(() => this.#loadParts())
     this.ready.then(

@@ -205,6 +205,7 @@ export class Reactions<S extends FieldSpecs> {
   async #convert(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
     const isConverted = await this.#options.convert?.()
     if (!this.#isCurrent(state)) return
+    this.#parts.copy.awaitLast()
     if (isConverted) this.#tryLater(state)
     else this.#ask(state, refusal)
   }

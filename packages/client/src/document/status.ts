@@ -1,7 +1,7 @@
 /** Derives `doc.status` from the document's active replica. */
 
-import type { FieldSpecs } from '@joinery/core'
-import { showsOnlySeed } from '@joinery/core/internal'
+import type { FieldSpecs, Schema } from '@joinery/core'
+import { isClosed, schemaLevel, showsOnlySeed } from '@joinery/core/internal'
 import { type ClientError, quotaError } from '@joinery/http-client/common'
 import { refusedError } from '../common/refused-error.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
@@ -17,11 +17,16 @@ export class StatusReader<S extends FieldSpecs> {
 
   read(
     replica: DocReplica<S>,
+    schema: Schema<S>,
     connection: ClientConnection,
     loadError: ClientError | undefined,
     migrator: MigrationStatus | undefined,
   ): DocStatus {
     this.#known ||= replica.isLive || (replica.isReady && !showsOnlySeed(replica.doc))
+    // In an encrypted document, the server closes more than the schema shows.
+    const needsReload =
+      (replica.refusal?.code === 'outdated' && !replica.refusal.cause) ||
+      isClosed(replica.doc, schemaLevel(schema), Object.keys(schema.fields))
     const progress = replica.isLive ? 'live' : 'connecting'
     return {
       connection: loadError || replica.refusal ? 'refused' : connection === 'online' ? progress : connection,
@@ -31,7 +36,7 @@ export class StatusReader<S extends FieldSpecs> {
       durable: replica.undurable,
       lastError: loadError ?? migrator?.error ?? this.refusalError(replica) ?? migrator?.failure,
       ...(migrator && { needsMigration: migrator.isBehind }),
-      ...(replica.refusal?.code === 'outdated' && !replica.refusal.cause && { needsReload: true }),
+      ...(needsReload && { needsReload }),
       refused: replica.refusedCount,
     }
   }

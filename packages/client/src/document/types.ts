@@ -46,7 +46,7 @@ export interface DocStatus {
   readonly known?: boolean
   /** True while the document still needs one of its schema's migrations. Absent without migrations or a seed. */
   readonly needsMigration?: boolean
-  /** Set if edits wait on the device because a newer release of the application has migrated the document. */
+  /** Set if a newer release of the application has migrated the document. Edits of its fields wait on the device. */
   readonly needsReload?: boolean
   /**
    * The number of local changes not yet stored on the server, for display to users. Consecutive edits to the same text

@@ -27,6 +27,7 @@ import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import { drawActor, randomName } from '../common/host.ts'
+import { refusedError } from '../common/refused-error.ts'
 import { ChangeAuthors } from './change-authors.ts'
 import type { DocumentTabs } from './document-tabs.ts'
 import type { ReplicaExtension } from './extension.ts'
@@ -448,9 +449,16 @@ export class LocalCopy<S extends FieldSpecs> {
     if (voided.length > 0) this.onVoided?.(voided)
   }
 
+  /** Makes `repaired` wait for the last change, which completes earlier ones. */
+  awaitLast(): void {
+    this.#repairOrder = this.#made
+  }
+
   /** Resolves when the server has the content that this device had to write again. */
   async repaired(nextRound: () => Promise<void> | undefined): Promise<void> {
     if (this.#isRepairDue) await nextRound()
-    await this.waiters.until(this.own.find(({ order }) => order === this.#repairOrder)?.order)
+    const order = this.own.find((change) => change.order === this.#repairOrder)?.order
+    if (order && this.state.refusal) throw refusedError(this.state.refusal)
+    await this.waiters.until(order)
   }
 }

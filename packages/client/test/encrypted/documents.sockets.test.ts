@@ -88,7 +88,7 @@ it.each(['another device', 'nobody'])('converts the edits of an old release, whe
   await Promise.allSettled([current.loaded])
   await current.close()
   bens.change(({ body }) => body.append(' two'))
-  await until(() => bens.status.needsReload === true)
+  await until(() => bens.status.refused === 1)
   await ben.restart()
   const reloaded = ben.client.open(ID, to)
   await expect.poll(() => ann.client.open(ID, schema).root.body.toString()).toBe('one two')

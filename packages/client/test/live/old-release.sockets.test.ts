@@ -49,6 +49,7 @@ const statusOf = (doc) => doc.root.rows.at(0).status.value
 it('an old tab saves other fields, is told to reload for migrated ones, and loses nothing', async () => {
   const { tab, doc } = await begin()
   const current = await load(client(url, 'ben'), second)
+  await until(() => doc.status.needsReload === true)
   doc.change(({ title }) => title.set('Deals'))
   await doc.saved()
   doc.change(tick)
@@ -80,6 +81,18 @@ it('two new tabs convert the edits of an old one once, across two migrations', a
   expect(`${current.root.notes}`).toBe('one two')
 })
 
+it('typing in an old tab arrives whole while a new one converts it', async () => {
+  const { doc } = await begin()
+  const current = await load(origin.openTab(), third)
+  const sentence = 'Extraordinarily quick brown foxes.'
+  for (let end = 1; end <= sentence.length; end += 1) {
+    doc.change(({ notes }) => notes.set(sentence.slice(0, end)))
+    await doc.durable()
+    if (end % 8 === 0) await until(() => current.root.notes.length > end - 8)
+  }
+  await expect.poll(() => `${current.root.notes}`).toBe(sentence)
+})
+
 it('a release in between waits for the last one', async () => {
   const { tab, doc } = await begin()
   const current = await load(client(url, 'ben'), third)
@@ -89,7 +102,7 @@ it('a release in between waits for the last one', async () => {
   })
   await tab.close()
   const between = await load(origin.openTab(), second)
-  await until(() => between.status.needsReload === true)
+  await until(() => between.status.refused === 1)
   await load(origin.openTab(), third)
   await expect.poll(current.toJSON).toMatchObject({ notes: 'late', rows: [{ status: 'won' }] })
 })
@@ -114,7 +127,7 @@ it('the device with the refused edits finishes a migration that another has only
   const headers = { 'x-tenant-id': 'acme', 'x-node-id': 'ben', 'content-type': 'application/json' }
   await fetch(`${url}/v1/docs/deals/migrations`, { method: 'POST', headers, body: JSON.stringify({ change }) })
   doc.change(tick)
-  await until(() => doc.status.needsReload === true)
+  await until(() => doc.status.refused === 1)
   await tab.close()
   await (await load(origin.openTab(), second)).saved()
   expect(statusOf(await load(client(url, 'ben'), second))).toBe('won')

@@ -24,8 +24,10 @@ export interface Outgoing {
 
 /** Consecutive edits of one level. */
 export interface Batch {
-  /** The document before the edits. */
-  readonly base: readonly Uint8Array[]
+  /** All that the server has stored, and the earlier edits. */
+  readonly stored: readonly Uint8Array[]
+  /** The part of that before the first migration on which the edits do not depend. */
+  readonly seen: readonly Uint8Array[]
   readonly edits: readonly Change[]
   readonly level: number
 }
@@ -39,13 +41,20 @@ export const convertingUpTo = ({ header }: Change): string => CONVERTED + nameOf
 
 /** Returns the history without the edits, as single changes and snapshots. */
 export function storedParts({ history, edits }: Pick<Unsent, 'history' | 'edits'>): Uint8Array[] {
-  const names = new Set(edits.map((bytes) => nameOf(openChange(bytes).header)))
+  // The history may also have later edits, which another tab has made in the meantime.
+  const firsts = new Map(
+    edits
+      .toReversed()
+      .map((bytes) => openChange(bytes).header)
+      .map(({ actor, first }) => [actor, first]),
+  )
+  const isStored = ({ actor, first }: ChangeHeader): boolean => first < (firsts.get(actor) ?? Infinity)
   return history
     .flatMap((part) => (isSnapshot(part) || isChange(part) ? part : readBundle(part)))
-    .filter((part) => isSnapshot(part) || !names.has(nameOf(openChange(part).header)))
+    .filter((part) => isSnapshot(part) || isStored(openChange(part).header))
 }
 
-/** Returns the batches that are below `level`. An edit is put before every migration that it does not depend on. */
+/** Returns the batches that are below `level`. */
 export function outdatedBatches(unsent: Unsent, level: number): Batch[] {
   const stored = storedParts(unsent)
   const edits = unsent.edits.map((bytes) => openChange(bytes))
@@ -63,7 +72,7 @@ export function outdatedBatches(unsent: Unsent, level: number): Batch[] {
       if (own >= level) open = undefined
       else if (open?.level === own) open.edits.push(edit)
       else {
-        open = { base: [...parts], edits: [edit], level: own }
+        open = { stored: [...stored, ...unsent.edits.slice(0, next)], seen: [...parts], edits: [edit], level: own }
         batches.push(open)
       }
       parts.push(edit.bytes)

@@ -6,8 +6,9 @@ import type { ConversionHost, Converter, MigrationPlan } from '../document/migra
 import { inputOf, stepsOf } from '../document/migration-steps.ts'
 import { type Outgoing, outdatedBatches, storedParts } from './batches.ts'
 import { closedLevel } from './closed-fields.ts'
-import { Conversion, type Convertible, loadParts } from './convert.ts'
+import { Conversion } from './convert.ts'
 import { levelOf } from './levels.ts'
+import { type Convertible, loadParts } from './trial.ts'
 
 const BUNDLE_CHANGES_MAX = 5_000
 const BUNDLE_BYTES_MAX = 2 ** 22

@@ -3,9 +3,12 @@ import type { ActorId, ReplicaId } from '../causality/actor.ts'
 import { isMigrationActor, unnamed } from '../causality/reserved-actors.ts'
 import { gapsOf } from '../diff/gaps.ts'
 import { unmoved } from '../diff/order.ts'
+import { uniqueKeys } from '../diff/sequence.ts'
 import { refuse } from '../errors.ts'
 import { ascendingPairs, type Item, match, type Origin } from '../reseed/match.ts'
 import { shortName } from '../types/new-ids.ts'
+import type { Side, Sources } from './sources.ts'
+import type { Trial } from './trial.ts'
 
 /** A record of the run with the edits. */
 export interface Counterpart<I extends Item> {
@@ -19,6 +22,8 @@ export interface Correspondence<I extends Item> {
   readonly kept: readonly Counterpart<I>[]
   /** The stored records that the edits have removed, and whether others have changed them. */
   readonly removed: readonly { readonly stored: I; readonly isEdited: boolean }[]
+  /** The changed records whose counterparts are unknown. */
+  readonly lost: readonly I[]
 }
 
 export const unconvertible = (reason: string): never => refuse('CORE_PRECONDITION_FAILED', reason)
@@ -33,13 +38,14 @@ function idsBy(replicas: readonly ReplicaId[]): RegExp {
 export class Counterparts implements Origin {
   readonly #trial: RegExp
   readonly #made: RegExp
+  readonly #sources: Sources
   /** The stored ids, by those of the trial runs. */
   readonly #names = new Map<string, string>()
 
-  /** @param trial the authors of the trial runs. @param real those of the migrations themselves. */
-  constructor(trial: readonly ReplicaId[], real: readonly ReplicaId[]) {
-    this.#trial = idsBy(trial)
-    this.#made = idsBy([...trial, ...real])
+  constructor({ authors, migrations, sources }: Trial) {
+    this.#trial = idsBy(authors)
+    this.#made = idsBy([...authors, ...migrations.map(({ replica }) => replica)])
+    this.#sources = sources
   }
 
   readonly isAuthor = (actor: ActorId): boolean => isMigrationActor(actor)
@@ -74,26 +80,24 @@ export class Counterparts implements Origin {
     return a !== b
   }
 
-  /** Throws if the edits changed a record that the migration has made, and the stored document lacks it. */
   relate<I extends Item>(before: readonly I[], after: readonly I[], stored: readonly I[]): Correspondence<I> {
-    const sources = this.#pair(after, before)
     const targets = this.#pair(before, stored)
-    const isEdited = (item: I): boolean =>
-      targets.has(item) && this.withoutIds(item.value) !== this.withoutIds(targets.get(item)?.value)
-    this.#pairReplaced(after, before, sources, isEdited)
+    const differs = (a: I, b: I | undefined): boolean => !!b && this.withoutIds(a.value) !== this.withoutIds(b.value)
+    const isEdited = (item: I): boolean => differs(item, targets.get(item))
+    const { sources, unsure } = this.#pairRuns(after, before, isEdited)
     const byId = new Map(stored.map((item) => [item.id, item]))
-    const kept = after.map((item): Counterpart<I> => {
+    const [kept, lost] = [[] as Counterpart<I>[], after.filter((item) => unsure.has(item))]
+    for (const item of after.filter((each) => !unsure.has(each))) {
       const source = sources.get(item)
       const target = source ? targets.get(source) : byId.get(item.id)
       if (target) for (const { id } of [item, source ?? item]) this.name(id, target.id)
-      else if (source && this.hasTrialId(source.id) && this.withoutIds(source.value) !== this.withoutIds(item.value))
-        unconvertible('the edited record was not found')
-      return { after: item, before: source, stored: target }
-    })
+      else if (this.hasTrialId(item.id) && differs(item, source)) lost.push(item)
+      if (target || !source) kept.push({ after: item, before: source, stored: target })
+    }
     const taken = new Set(sources.values())
-    const removed = [...targets].filter(([item]) => !taken.has(item))
-    for (const [item, target] of removed) this.name(item.id, target.id)
-    return { kept, removed: removed.map(([item, target]) => ({ stored: target, isEdited: isEdited(item) })) }
+    const gone = [...targets].filter(([item]) => !taken.has(item) && !unsure.has(item))
+    for (const [item, target] of gone) this.name(item.id, target.id)
+    return { kept, lost, removed: gone.map(([item, target]) => ({ stored: target, isEdited: isEdited(item) })) }
   }
 
   /** Pairs the records that a trial run has made by their content, and the others by their ids. */
@@ -105,20 +109,41 @@ export class Counterparts implements Origin {
     return found
   }
 
-  /** Takes a record for an edited one if it stands in the place of another. */
-  #pairReplaced<I extends Item>(
-    after: readonly I[],
-    before: readonly I[],
-    found: Map<I, I>,
-    isEdited: (item: I) => boolean,
-  ): void {
-    const taken = new Set(found.values())
-    for (const gap of gapsOf(after, before, ascendingPairs(after, before, found))) {
-      const added = gap.a.filter((item) => !found.has(item) && this.hasTrialId(item.id))
-      const gone = gap.b.filter((item) => !taken.has(item) && this.hasTrialId(item.id))
-      if (added.length === gone.length) for (const [i, item] of added.entries()) found.set(item, gone[i] as I)
-      else if (added.length > 0 && gone.some(isEdited)) unconvertible('the edited record is ambiguous')
+  /**
+   * Pairs records by the old ones that they were made from. Without those, a record in the place of another may be an
+   * edited one or a new one, which matters only if others have edited it.
+   */
+  #pairRuns<I extends Item>(after: readonly I[], before: readonly I[], isEdited: (item: I) => boolean) {
+    const [now, former] = this.#bySource(after, before)
+    const traced = new Set([...now.values(), ...former.values()])
+    const [a, b] = [after, before].map((items) => items.filter((item) => !traced.has(item))) as [I[], I[]]
+    const [sources, unsure] = [this.#pair(a, b), new Set<I>()]
+    const taken = new Set(sources.values())
+    const isNew = (item: I): boolean => !sources.has(item) && !taken.has(item) && this.hasTrialId(item.id)
+    for (const gap of [...gapsOf(a, b, ascendingPairs(a, b, sources))]) {
+      const [added, gone] = [gap.a.filter(isNew), gap.b.filter(isNew)]
+      if (added.length > 0 && gone.some(isEdited)) for (const item of [...added, ...gone]) unsure.add(item)
+      else if (added.length === gone.length) for (const [i, item] of added.entries()) sources.set(item, gone[i] as I)
     }
+    for (const [source, item] of now) if (former.has(source)) sources.set(item, former.get(source) as I)
+    return { sources, unsure }
+  }
+
+  /** Returns the records of each run by their sources, unless a source has several in either run. */
+  #bySource<I extends Item>(after: readonly I[], before: readonly I[]): readonly [Map<string, I>, Map<string, I>] {
+    const made = [after, before].map((items) => items.filter(({ id }) => this.hasTrialId(id)))
+    const attempt = (side: Side) => {
+      const keys = made.map((items) => items.map(({ id }) => this.#sources.of(id, side) ?? ''))
+      const unique = keys.map((each) => uniqueKeys(each))
+      const shared = new Set(['', ...keys.flatMap((each, run) => each.filter((key) => !unique[run]?.has(key)))])
+      const entries = (run: number) => (made[run] as I[]).map((item, i) => [keys[run]?.[i] as string, item] as const)
+      return [0, 1].map((run) => new Map(entries(run).filter(([key]) => !shared.has(key)))) as [
+        Map<string, I>,
+        Map<string, I>,
+      ]
+    }
+    const [earlier, later] = [attempt('earlier'), attempt('later')]
+    return later[0].size + later[1].size > earlier[0].size + earlier[1].size ? later : earlier
   }
 }
 

@@ -3,15 +3,18 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Struct } from '../containers/struct.ts'
 import type { Schema } from '../document/schema.ts'
 import { typeIn } from '../document/type-in.ts'
+import { CoreError } from '../errors.ts'
 import * as $ from '../kernel/members.ts'
+import type { Patch } from '../kernel/patch.ts'
 import { isSame, specFrom, type Target, type Writes } from '../kernel/repetition.ts'
+import { jsonBy } from '../kernel/spec.ts'
 import * as tags from '../kernel/tags.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
 import { elementsOf, type Item, itemOf, nodesOf } from '../reseed/match.ts'
 import type { LwwRegister } from '../types/lww-register.ts'
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
-import { type Counterpart, type Counterparts, inPlace, unconvertible } from './counterparts.ts'
+import { type Correspondence, type Counterpart, type Counterparts, inPlace, unconvertible } from './counterparts.ts'
 import { mergeText } from './merge-text.ts'
 
 /** One value in the run without the edits, in the run with them, and in the real document. */
@@ -29,6 +32,8 @@ const timeOf = (register: object): number => (register as LwwRegister).timeMicro
 const partsOf = (struct: object | undefined) => (struct as Struct | undefined)?.[$.parts]() ?? []
 
 export class Merge {
+  /** The parts of the difference that have no place in the real document. */
+  readonly omitted: { readonly reason: string; readonly patch: Patch }[] = []
   readonly #schema: Schema
   readonly #ids: Counterparts
   readonly #edited: Pick<Writes, 'has'>
@@ -46,14 +51,34 @@ export class Merge {
     this.#again = new RepeatedEdits({ rename: ids.rename })
   }
 
-  /** Must run inside a change of the real document. Throws if a part of the difference has no place there. */
+  /** Must run inside a change of the real document. */
   write(root: Versions): void {
     this.#fields(root)
     while (this.#queue.length + this.#maps.length > 0) {
-      while (this.#queue.length > 0) for (const versions of this.#queue.splice(0)) this.#compare(versions)
-      for (const versions of this.#maps.splice(0)) this.#map(versions)
+      while (this.#queue.length > 0)
+        for (const versions of this.#queue.splice(0)) this.#try(versions, () => this.#compare(versions))
+      for (const versions of this.#maps.splice(0)) this.#try(versions, () => this.#map(versions))
     }
-    for (const versions of this.#values) this.#value(versions)
+    for (const versions of this.#values) this.#try(versions, () => this.#value(versions))
+  }
+
+  #try({ after }: Versions, write: () => void): void {
+    try {
+      write()
+    } catch (error) {
+      if (!(error instanceof CoreError)) throw error
+      this.#omit(error.message, after, jsonBy(typeIn(this.#schema, after[$.tag], after[$.place]), after))
+    }
+  }
+
+  #omit(reason: string, at: Pick<Target, 'path'>, value: unknown): void {
+    this.omitted.push({ reason, patch: { type: 'set', path: at.path(), value: value as JsonValue } })
+  }
+
+  #relate<I extends Item>(after: Pick<Target, 'path'>, ...versions: [I[], I[], I[]]): Correspondence<I> {
+    const found = this.#ids.relate(...versions)
+    for (const { container, value } of found.lost) this.#omit('the record was not found', container ?? after, value)
+    return found
   }
 
   #compare(versions: Versions): void {
@@ -123,11 +148,10 @@ export class Merge {
   }
 
   #list({ before, after, stored, timeMicros }: Versions): void {
-    const { kept, removed } = this.#ids.relate(elementsOf(before), elementsOf(after), elementsOf(stored))
+    const { kept, removed } = this.#relate(after, elementsOf(before), elementsOf(after), elementsOf(stored))
     const still = inPlace(kept, before?.ids() ?? [])
     let previous: string | undefined
     for (const each of kept) {
-      if (each.before && !each.stored) continue
       const { container, value } = each.after
       let id = each.stored?.id
       if (!still.has(each.after)) {
@@ -156,6 +180,7 @@ export class Merge {
 
   #descend({ before, after }: Counterpart<Item>, id: string, stored: Target | undefined, timeMicros: number): void {
     this.#ids.name(after.id, id)
+    if (before && isSame(before.value, after.value)) return
     if (after.container && stored?.[$.tag] === after.container[$.tag])
       this.#queue.push({ before: before?.container, after: after.container, stored, timeMicros })
   }
@@ -164,7 +189,7 @@ export class Merge {
     const ids = this.#ids
     const itemsOf = (tree: Tree | undefined): NodeItem[] =>
       tree ? nodesOf(tree).map((node) => ({ ...itemOf(node.id, tree[$.childAt](node.id) as Target), node })) : []
-    const { kept, removed } = ids.relate(itemsOf(before), itemsOf(after), itemsOf(stored))
+    const { kept, removed } = this.#relate(after, itemsOf(before), itemsOf(after), itemsOf(stored))
     const sources = new Map(kept.map((each) => [each.after.node, each.before?.node]))
     sources.set(after[$.shape].root, before?.[$.shape].root)
     // The nodes are listed before their children, and so are the groups.
@@ -173,7 +198,6 @@ export class Merge {
       const parent = node.parent && ids.translate(node.id)
       let previous: string | undefined
       for (const each of siblings) {
-        if (each.before && !each.stored) continue
         let id = each.stored?.id
         if (!still.has(each.after)) {
           const isBeside = previous !== undefined && stored[$.shape].get(previous)?.parent === nodeIn(stored, parent)

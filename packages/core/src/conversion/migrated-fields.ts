@@ -1,21 +1,25 @@
 /** Finds the root fields in which a migration would have treated an edit specially. */
 import type { Schema } from '../document/schema.ts'
+import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import type { Site } from '../kernel/site.ts'
 import type { Spec } from '../kernel/spec.ts'
 
-/** Stands between a migration's function and a document's root. */
-export type Watch = <T extends object>(root: T) => T
+/** Gets the document that a migration's function reads and the one that it writes, before it runs. */
+export type Watch = (before: Site, after: Site) => void
 
 /** Returns the old fields that the migration's function uses, or that the new schema lacks in whole or in part. */
 export function migratedFields(from: Schema, to: Schema, run: (watch: Watch) => void): string[] {
-  const used = new Set<PropertyKey>()
-  const get = (root: object, name: PropertyKey): unknown => {
-    used.add(name)
-    const member: unknown = Reflect.get(root, name)
-    return typeof member === 'function' ? member.bind(root) : member
+  // Undefined stands for a read of the whole root.
+  const used = new Set<unknown>()
+  const onRead = (record: object, field?: object): undefined => {
+    if (!(record as Container)[$.place].parent) used.add((field as Container | undefined)?.[$.place].step)
   }
-  run((root) => new Proxy<typeof root>(root, { get }))
+  run((...sites) => {
+    for (const site of sites) site.onRead = onRead
+  })
   return Object.keys(from.fields).filter(
-    (name) => used.has(name) || used.has('toJSON') || !isKept(from.fields[name] as Spec, to.fields[name]),
+    (name) => used.has(name) || used.has(undefined) || !isKept(from.fields[name] as Spec, to.fields[name]),
   )
 }
 

@@ -4,7 +4,8 @@
  */
 import type { JsonValue } from '../codec/json.ts'
 import type { Unsent } from '../conversion/batches.ts'
-import type { Convertible, Unconverted } from '../conversion/convert.ts'
+import type { Unconverted } from '../conversion/convert.ts'
+import type { Convertible } from '../conversion/trial.ts'
 import type { TypeTable } from '../kernel/container.ts'
 import type { BareDoc } from './bare-doc.ts'
 import type { Versioned } from './migration-marks.ts'

@@ -9,6 +9,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { converter } from '../conversion/converter.ts'
 import { migratedFields, type Watch } from '../conversion/migrated-fields.ts'
 import type { Container, TypeTable } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
 import { LwwRegister } from '../types/lww-register.ts'
 import * as tags from '../types/tag-numbers.ts'
@@ -79,7 +80,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
 
   function run(
     snapshot: Uint8Array,
-    { known = types, author = replica, watch = (root) => root, onUnconverted }: RunOptions,
+    { known = types, author = replica, watch, onUnconverted }: RunOptions,
   ): Uint8Array {
     const written: TypeTable = (tag, place) => {
       return tag === tags.lww && !typeIn(from, tag, place) ? new NewValue(place) : known(tag, place)
@@ -91,8 +92,9 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
       return written(tag, place)
     })
     migration.deleted = absentRecords(after)
+    watch?.(before.doc[$.replica].site, after.doc[$.replica].site)
     const migrate = (root: Fields<To>): void => {
-      refusePromise(step(watch(root), watch(before.doc.root as RootFields<From>)))
+      refusePromise(step(root, before.doc.root as RootFields<From>))
       migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step, onUnconverted)
     }
     return migrationChange(after.doc, migrate)
@@ -113,7 +115,12 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     step: { name, isDone, change: (doc, ...rest) => change(doc.snapshot(), ...rest) },
     skip: { isDone, change: ({ incarnation }) => emptyMigration(replica, incarnation) },
     fields,
-    convertible: { replica, from, to, runAs: (author, snapshot, known) => run(snapshot, { known, author }) },
+    convertible: {
+      replica,
+      from,
+      to,
+      runAs: (author, snapshot, known, watch) => run(snapshot, { known, author, watch }),
+    },
     converter,
     start: (plans, host) => new Migrator(plans, host),
     retirements: (position) =>

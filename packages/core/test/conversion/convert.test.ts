@@ -1,5 +1,6 @@
 import { historyRuns, seededRandom } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'
+import { outdatedBatches } from '../../src/conversion/batches.ts'
 import { suggest } from '../../src/suggestions.ts'
 import { choosy, convert, first, migrate, moved, open, releases } from './releases.ts'
 
@@ -115,6 +116,45 @@ test('a record that the migration has made is found after others have renamed an
   expect(doc.toJSON().tasks.filter(({ isDone }) => isDone)).toEqual([{ title: 'Globex Ltd', isDone: true }])
 })
 
+describe.each([
+  ['another list', ({ tasks }) => [...tasks]],
+  ['a tree', ({ outline }) => outline.children(outline.children()[1].id)],
+])('records in %s keep their identity', (name, tasksOf) => {
+  const tick = (root) => tasksOf(root)[1].isDone.enable()
+  const shown = ({ doc }) =>
+    tasksOf(doc.root).map(({ title, isDone }) => `${title.value}${isDone.value ? ' done' : ''}`)
+
+  test('if another takes their place', () => {
+    const edits = [({ rows }) => rows.delete(1), ({ rows }) => rows.create({ name: 'Hooli' }, 1)]
+    expect(shown(meet(releases[name], edits, tick))).toContain('Hooli')
+  })
+
+  test('if they are renamed and moved', () => {
+    const edits = [({ rows }) => rows.at(1).name.set('Globex Ltd'), ({ rows }) => rows.move(1, 2)]
+    expect(shown(meet(releases[name], edits, tick))).toEqual(['Acme', 'Initech', 'Globex Ltd done'])
+  })
+})
+
+test.each([0, 1])('two late edits of one old value merge as they would have, whichever returns first', (order) => {
+  const [schema, base] = [releases.split, begin()]
+  const edits = ['Bob Ray', 'Ann Fox'].map((name) =>
+    open(name, first, base).change(({ rows }) => rows.at(0).name.set(name)),
+  )
+  const history = [...base, ...migrate(schema, base)]
+  for (const edit of order === 0 ? edits : edits.toReversed())
+    history.push(edit, ...convert(schema, history, [edit]).made)
+  expect(open('cat', schema, history).toJSON().rows[0]).toMatchObject({ given: 'Ann', family: 'Fox' })
+})
+
+test('an edit that another tab has stored meanwhile is left for the next conversion', () => {
+  const [schema, base] = [releases['rich text'], begin()]
+  const old = open('ben', first, base)
+  const edits = ['!', '?'].map((key) => old.change(({ notes }) => notes.append(key)))
+  const stored = [...base, ...migrate(schema, base)]
+  const [batch] = outdatedBatches({ history: [...stored, ...edits], edits: edits.slice(0, 1), outgoing: [] }, 1)
+  expect(batch.stored).toEqual(stored)
+})
+
 test('typing merges with that of others in the converted text', () => {
   const { doc } = meet(
     releases['rich text'],
@@ -153,8 +193,12 @@ test('edits that one release has converted are converted further by the next', (
 
 describe('an edit is reported, and the others are converted,', () => {
   test('if the migration throws for it', () => {
-    const { doc, unconverted } = meet(choosy, [({ notes }) => notes.append('!'), ({ price }) => price.set(-1)])
-    expect(doc.toJSON()).toMatchObject({ words: 'call them on Monday!', cents: 300 })
+    const append =
+      (key: string) =>
+      ({ notes }) =>
+        notes.append(key)
+    const { doc, unconverted } = meet(choosy, [append('!'), ({ price }) => price.set(-1), append('?')])
+    expect(doc.toJSON()).toMatchObject({ words: 'call them on Monday!?', cents: 300, price: 3 })
     expect(unconverted).toMatchObject([
       { message: expect.stringContaining('a negative price'), patches: [{ path: ['price'], value: -1 }] },
     ])
@@ -171,7 +215,7 @@ describe('an edit is reported, and the others are converted,', () => {
       ({ tasks }) => tasks.delete(0),
     )
     expect(doc.toJSON().tasks).toMatchObject([{ title: 'Globex', isDone: true }, { title: 'Initech' }])
-    expect(unconverted).toMatchObject([{ patches: [{ path: ['rows', 0, 'done'] }] }])
+    expect(unconverted).toMatchObject([{ patches: [{ path: ['tasks', 0], value: { title: 'Acme', isDone: true } }] }])
   })
 
   test('if it would remove a suggestion', () => {

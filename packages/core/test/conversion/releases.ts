@@ -59,6 +59,13 @@ export const releases = {
     },
     status,
   ),
+  split: release('split', { rows: list(struct({ given: lww(), family: lww() })) }, (root, old) => {
+    for (const { id, name } of old.rows) {
+      const [given, family = 'Fox'] = name.value.split(' ')
+      root.rows.byId(id).given.set(given)
+      root.rows.byId(id).family.set(family)
+    }
+  }),
   'in place': release('cents', {}, (root, old) => root.price.set((old.price.value ?? 0) * 100)),
   'only if set': release('won', { won: orSet(), last: lww() }, (root, old) => {
     for (const row of old.rows) {

@@ -160,6 +160,8 @@ export class Writer {
       )
     }
     const { type, since, idempotency } = request
+    const migrating = type === 'doc' && since.version === 0 && this.#options.hooks.schemas?.migrate(caller, id)
+    if (migrating) await migrating
     const again = async (before: ShortAnswer, loaded: LoadedDocument | undefined): Promise<OpsAnswer> => {
       // If the document has since been deleted or recreated, do not respond with its current data.
       if (loaded?.doc === undefined || loaded.head.incarnation !== before.incarnation) {

@@ -10,6 +10,7 @@ import type {
   StoredUse,
   Verdict,
 } from '@joinery/sync'
+import type { Caller } from '../types.ts'
 import type { Declared, EditCheck } from './declared.ts'
 import type { Excess } from './excess.ts'
 import type { KeptVersions } from './kept-versions.ts'
@@ -56,6 +57,8 @@ interface SchemaHooks {
   declared(key: DocumentKey, doc: Doc): Declared | undefined
   /** Returns what a request appends to the incarnation of a new document. */
   incarnationSuffix(key: DocumentKey): string | undefined
+  /** Brings a document up to its schema, if the server can. Runs before operations that name no version. */
+  migrate(caller: Caller, id: string): Promise<void> | undefined
   /** Runs before an edit of root fields. */
   checkEdit(key: DocumentKey, doc: Doc, door: 'http' | 'session'): EditCheck | undefined
 }

@@ -191,6 +191,31 @@ test('a server that has loaded the migrations runs them once, when anybody reads
   expect(await get('backend', '1')).toMatchObject({ status: 409, detail: expect.stringContaining('could not migrate') })
 })
 
+test('operations that name no version migrate the document first', async () => {
+  const [from, schema] = [defineSchema({ done: lww<boolean>() }), defineSchema({ status: text() })]
+  defineMigration({ name: 'status', from, to: schema }, (root) => root.status.append('done'))
+  const at = await startPeople({ schemas: { 'issue/': schema } })
+  const doc = at.client('backend').open('issue/1', from)
+  await doc.loaded
+  doc.change(({ done }) => done.set(true))
+  await doc.saved()
+  const ops = [{ path: ['status'], type: 'insert', index: 4, text: '!' }]
+  expect((await at.call('backend', 'POST', `${DOC}/ops`, { type: 'doc', ops })).status).toBe(200)
+  expect((await read(at)).value).toEqual({ status: 'done!' })
+})
+
+test('a server whose schema is older than the document refuses writes of migrated fields', async () => {
+  const from = defineSchema({ title: lww<string>(), done: lww<boolean>() })
+  const schema = defineSchema({ title: lww<string>(), status: lww<string>() })
+  defineMigration({ name: 'status', from, to: schema }, (root, old) => root.status.set(`${old.done.value}`))
+  const at = await startPeople({ schemas: { 'issue/': from } })
+  const put = (value: object) => at.call('backend', 'PUT', DOC, { value })
+  await put({ title: 'A', done: false })
+  await at.client('backend').open('issue/1', schema).loaded
+  expect((await put({ title: 'A', done: true })).json).toMatchObject({ status: 409 })
+  expect((await put({ title: 'B', done: false })).json.value).toEqual({ title: 'B', done: false })
+})
+
 test('without a schema, refuses a write whose type differs from the stored one', async () => {
   const at = await startTeam()
   const apply = async (id: string, op: object) =>

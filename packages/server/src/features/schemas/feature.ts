@@ -37,6 +37,7 @@ export const schemasFeature: Feature<{ schemas?: SchemaBook | undefined }, { sch
           return schema?.missingMigration(doc) === undefined ? schema?.declared : undefined
         },
         incarnationSuffix: (key) => book.of(key)?.incarnationSuffix,
+        migrate: (caller, id) => documents.migrate(caller, id),
         checkEdit: (key, doc, door) => book.of(key)?.checkEdit(doc, door),
       },
     }

@@ -24,8 +24,7 @@ export class PlainDocuments {
     const schema = this.#schemaOf(caller, id)
     const { readRichText } = await loadConverters()
     const rendering = { richText: (stored: Struct) => readRichText(stored, 'markdown'), hasIds: true }
-    const next = version === undefined ? this.#book.migrating(schema) : undefined
-    const migration = next && new MigrationOnRead(this.#parts, { tenant: caller.tenant, id }, schema, next)
+    const migration = version === undefined ? this.#migrationOf(caller, id) : undefined
     const render = async (doc: Doc, state: DocumentState): Promise<JsonValue> => {
       if (state.type === 'doc' && migration?.prepare(doc)) return null
       requireFitting(
@@ -42,12 +41,31 @@ export class PlainDocuments {
     }
   }
 
+  migrate(caller: Caller, id: string): Promise<void> | undefined {
+    const migration = this.#migrationOf(caller, id)
+    if (!migration) return undefined
+    const render = async (doc: Doc, { type }: DocumentState) => type === 'doc' && migration.prepare(doc)
+    const run = async (): Promise<void> => {
+      do await this.#parts.reader.get(caller, id, { render })
+      while (await migration.store())
+    }
+    return run().catch((error: unknown) => {
+      if (!isAbsent(error)) throw error
+    })
+  }
+
+  #migrationOf({ tenant }: Caller, id: string): MigrationOnRead | undefined {
+    const schema = this.#book.of({ tenant, id })
+    const next = schema?.description.migrations && this.#book.migrating(schema)
+    return next && new MigrationOnRead(this.#parts, { tenant, id }, schema, next)
+  }
+
   async put(caller: Caller, id: string, request: PlainPutRequest): Promise<PutAnswer> {
     const { value, version, storeId, incarnation, ...others } = request
     if (!isObject(value)) throw new ServerError('VALUE_INVALID', 'expected an object with the fields of the document')
     const { writer } = this.#parts
     const read = await this.get(caller, id, version).catch((error: unknown) => {
-      if (version === undefined && error instanceof ServerError && ['NOT_FOUND', 'GONE'].includes(error.code)) return
+      if (version === undefined && isAbsent(error)) return
       throw error
     })
     if (read === undefined) {
@@ -68,6 +86,8 @@ export class PlainDocuments {
     return schema
   }
 }
+
+const isAbsent = (error: unknown): boolean => error instanceof ServerError && ['NOT_FOUND', 'GONE'].includes(error.code)
 
 function requireFitting(
   doc: Doc,

@@ -1,9 +1,11 @@
 /** A schema in the form in which requests use it. */
-import { CoreError, type Doc, type JsonValue } from '@joinery/core'
+import { CoreError, type Doc, type JsonValue, openChange, readBundle } from '@joinery/core'
 import {
   type Budget,
   hasMigration,
   incarnationSuffix,
+  isClosed,
+  isOutdated,
   type JsonObject,
   joinSuffixes,
   migrationReplica,
@@ -69,8 +71,21 @@ export class RegisteredSchema {
     return last === undefined || hasMigration(doc, migrationReplica(last)) ? undefined : last
   }
 
-  /** Call it before an edit. The check refuses violations that the document did not have. */
+  /** Call it before an edit. The check refuses new violations, and requests that a later schema would not see. */
   checkEdit(doc: Doc, door: 'http' | 'session'): EditCheck | undefined {
+    const level = this.description.migrations?.length ?? 0
+    const check = this.#checkConstraints(doc, door)
+    if (door === 'session' || !isClosed(doc, level, Object.keys(this.description.types))) return check
+    const before = doc.version()
+    return () => {
+      const changes = doc.changesSince(before)
+      if (changes && !readBundle(changes).some((bytes) => isOutdated(doc, openChange(bytes), level))) return check?.()
+      const message = 'a newer release has migrated these fields of the document: register its schema'
+      throw new ServerError('PRECONDITION_FAILED', message)
+    }
+  }
+
+  #checkConstraints(doc: Doc, door: 'http' | 'session'): EditCheck | undefined {
     const violations = this.#violationsOf(doc)
     if (violations === undefined) return undefined
     // A request creates a document whole. A client may fill it in several edits.
