@@ -21,13 +21,6 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'edits-behind-a-peer-change-places': { features: ['endedTickets'], tolerates: ['reordered-by-repetition'] },
-  'edits-behind-a-refused-change-change-places': {
-    features: ['webrtc', 'revocation'],
-    tolerates: ['reordered-by-repetition'],
-  },
-  'repeated-edit-escapes-its-removal': { features: ['endedTickets'], tolerates: ['revived-by-repetition'] },
-  'refused-edit-escapes-its-removal': { features: ['webrtc'], tolerates: ['revived-after-refusal'] },
   'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
   'migration-misses-an-edit-after-a-restore': { features: ['migrated', 'restore'] },
   'migration-misses-an-edit-after-damage': { features: ['migrated', 'damage'] },

@@ -46,8 +46,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   'edit-waits-for-a-lost-change': {
     file: `${client}/provisional/late-changes.ts`,
-    find: 'wait.isOver = isOver',
-    replace: '',
+    find: 'if (wait.isOver) resubscribe()',
+    replace: 'if (wait.isOver) wait.isOver = false',
   },
   'snapshot-swallows-pending-edits': {
     file: `${client}/local/log-writer.ts`,
@@ -160,8 +160,8 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '',
   },
   'sealed-edit-follows-a-lost-change': {
-    file: `${client}/encrypted/unconfirmed/reseal.ts`,
-    find: 'outbox.writeInto(loss.target, records)',
+    file: `${client}/encrypted/unconfirmed/stand-ins.ts`,
+    find: 'outbox.writeInto(draft, records)',
     replace: '[]',
   },
   'device-repairs-a-damaged-document': {

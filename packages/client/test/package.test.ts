@@ -34,6 +34,7 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/core/internal',
     '@joinery/core/internal/forward-rounds',
     '@joinery/core/internal/repeat-series',
+    '@joinery/core/internal/stand-ins',
     '@joinery/http-client/internal',
     '@joinery/http-client/internal/send',
     '@joinery/storage/internal/indexeddb-anchor',

@@ -44,7 +44,7 @@ export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[]
   const site = new Site({ id: PAST_ACTOR, clock: new HybridClock(() => 0) }, false)
   const before = readSnapshot(snapshot, site)
   site.format = blockFormat(snapshot)
-  const { actors, context, reader } = before
+  const { actors, context, reserved, reader } = before
   const renamed = new Map<number, Renamed>()
   for (const { actor, after, check, heir } of branches) {
     const index = site.actors.intern(heir)
@@ -56,7 +56,14 @@ export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[]
     return to === undefined || dotCounter(dot) <= to.after ? dot : packDot(to.index, dotCounter(dot))
   }
   const named = new Set([...actors, ...[...renamed.values()].map(({ index }) => index)])
-  const input = new Decoder(reader, site, { actors, context, claim: context, ownLast: 0, format: site.format })
+  const input = new Decoder(reader, site, {
+    actors,
+    context,
+    claim: context,
+    reserved,
+    ownLast: 0,
+    format: site.format,
+  })
   const state: State = {
     [$.place]: { site },
     [$.refersTo]: (actor) => named.has(actor),
@@ -93,5 +100,5 @@ function renamePast(past: PastState, actors: readonly number[], renamed: Readonl
     // The renamed branch comes after the original actor's changes, so it replaces that actor as a head.
     if (past.heads.has(actor)) heads.add(isRenamed ? to.index : actor)
   }
-  return { context, checks, heads, timeMicros: past.timeMicros }
+  return { context, reserved: past.reserved, checks, heads, timeMicros: past.timeMicros }
 }

@@ -22,8 +22,10 @@ export {
   BareDoc,
   diffOf,
   docAt,
+  isReadyFor,
   loadBareDoc,
   partsAt,
+  reachOf,
   readableSnapshot,
   resumeDoc,
   showsOnlySeed,
@@ -39,6 +41,7 @@ export { sawAllInsertions, sawElement, sawValue } from './document/json/seen.ts'
 export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/values.ts'
 export { replaceMember, withTextWriter } from './document/json/write.ts'
 export { latestMicrosOf } from './document/latest-time.ts'
+export { leaveOutFields } from './document/leave-out.ts'
 export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
 export { hasAuthor, hasMigration, incarnationSuffix, joinSuffixes } from './document/migration-marks.ts'
 export {
@@ -55,6 +58,7 @@ export { deferRepairs, hasUnknownTypes, lateWritesIn, needsRepair, repair } from
 export { reseederOf } from './document/reseeder.ts'
 export { rewriteChange } from './document/restamp.ts'
 export { recordSpec, standInSchema } from './document/schema.ts'
+export { reservedIn } from './document/snapshot.ts'
 export { standAloneField } from './document/stand-alone.ts'
 export { dropLog, heldBlocks, trimLog } from './document/trim-log.ts'
 export { type GestureUndoManager, undoManagerOf } from './document/undo-manager.ts'

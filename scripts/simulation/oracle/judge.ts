@@ -60,15 +60,10 @@ function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefin
   if (intention.edit.isForbidden) return 'unauthorized'
   if (nameOf(intention.target) !== nameOf(content)) return 'misplaced'
   const removals = bindingRemovals(ledger, intention)
-  if (removals.length > 0) return revivalOf(intention.edit, removals)
+  if (removals.length > 0) return qualified('revived', intention.edit, removals)
   const passed = content.kind === 'sequence' ? passedMarks(ledger, mark, intention.target, content) : []
   const others = passed.map((other) => ledger.intentions.get(other)?.edit)
   return passed.length > 0 ? qualified('reordered', intention.edit, others) : undefined
-}
-
-function revivalOf(edit: Edit, removals: readonly Edit[]): string {
-  const wasGivenUp = edit.wasRefused && removals.every((each) => each.mayBeRepeated && each.author !== edit.author)
-  return wasGivenUp ? 'revived-after-refusal' : qualified('revived', edit, removals)
 }
 
 /** Gives a fault between edits a kind of its own if a repetition can explain it. */

@@ -13,8 +13,6 @@ export class Edit {
   isExcused = false
   /** Its device replaced the document while the edit was unsaved, and may have repeated it with other ids. */
   mayBeRepeated = false
-  /** The server refused its author while the edit was unsaved, so devices that had it from a peer have given it up. */
-  wasRefused = false
   /** Its device had been removed, and all others knew that. It must have no effect. */
   isForbidden = false
   /** The removed devices that must not be able to read it. */
@@ -91,11 +89,6 @@ export class Ledger {
   removalsMayBeUndone(): void {
     this.removalsMayBeLost()
     for (const edit of this.edits) edit.hiddenFrom = edit.hiddenFrom.filter((device) => this.#shutOut.has(device))
-  }
-
-  /** The user's devices may have been offline, and so have seen no refusal of what others tried to deliver. */
-  regainsRole(user: string): void {
-    for (const edit of this.edits) if (edit.user === user) edit.wasRefused ||= !edit.isSaved
   }
 
   /** An owner has made all rejected edits valid. */

@@ -46,7 +46,7 @@ export class Operator {
 
   /** Lets a user write. */
   admit(user: string): Promise<void> {
-    if (this.revoked.delete(user)) this.#ledger.regainsRole(user)
+    this.revoked.delete(user)
     return this.grant(user, this.#fullRoleOf(user))
   }
 

@@ -209,7 +209,6 @@ export class Page {
     for (const edit of this.device.isFormer ? [] : this.edits) {
       if (!this.client.status.storage.durable && edit.local === 'unflushed') edit.local = 'memory'
       if (edit.user === undefined || edit.user !== this.#user) continue
-      if (connection === 'refused') edit.wasRefused ||= !edit.isSaved
       // With a full storage, `durable` leaves out what the server has.
       const isStoring =
         this.client.status.storage.durable && !this.client.status.lastError?.code.startsWith('CLIENT_STORAGE')

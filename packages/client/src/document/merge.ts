@@ -52,9 +52,8 @@ export function mergeStored<S extends FieldSpecs>(
   const left = loaded.leftBehind.map((bytes) => localChange(bytes, copy.nextOrder(), 'made'))
   const stashedIds = new Set([...loaded.stashed, ...refused.edits].map(({ id }) => id))
   const ownIds = new Set(own.map(editIdOf))
-  const repeated = copy.extension?.repeat(own, loaded.parts)
   const edits = [
-    ...(repeated?.changes ?? own),
+    ...(copy.extension?.replaceUnwritten(own, loaded.parts) ?? own),
     ...left.filter(
       (edit) => !stashedIds.has(editIdOf(edit)) && !ownIds.has(editIdOf(edit)) && !isRemoved(loaded.found, edit),
     ),
@@ -104,7 +103,7 @@ export function mergeStored<S extends FieldSpecs>(
   return {
     state,
     updates,
-    stashed: [...stashed, ...(repeated?.stashed ?? [])],
+    stashed,
     waiting,
     settled: [...own, ...left.filter((edit) => !held.has(edit))],
   }

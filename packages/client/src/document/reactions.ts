@@ -10,12 +10,15 @@ import { mayWrite } from '../local/may-write.ts'
 import { countEdits } from '../local/pending-changes.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
 import { connectWaitMs } from '../local/retry.ts'
-import { adoptedState, emptyState } from '../refusals/rebuild.ts'
+import { adoptedState, emptyState, storedState } from '../refusals/rebuild.ts'
 import { actionFor } from '../refusals/refusal-policy.ts'
 import type { ReplicaOptions } from './context.ts'
 import type { Recovery, ReplicaParts } from './replica-hooks.ts'
 
 const UNCONFIRMED = 'the server was restored or migrated and may have lost edits'
+const UNSTORED = "depends on another device's change that the server has not stored"
+/** How often a provisional change is sent before it counts as late, which gives its author time to send it. */
+const PROVISIONAL_ATTEMPTS = 3
 
 interface RefusedReplica {
   readonly isClosed: boolean
@@ -124,6 +127,10 @@ export class Reactions<S extends FieldSpecs> {
       refusal.cause ??= cause
       this.#ask(state, refusal)
     }
+    if (isDenied && remote.followable && state.pending[0] && copy.isProvisional(state.pending[0])) {
+      this.#awaitProvisional(state)
+      return
+    }
     switch (actionFor(state, refusal.code, this.attempts)) {
       case 'wait':
         this.#tryLater(state)
@@ -160,6 +167,20 @@ export class Reactions<S extends FieldSpecs> {
       case 'ask':
         ask()
         break
+    }
+  }
+
+  /**
+   * A page without direct connections sends the provisional changes in its storage, and the server acknowledges those
+   * that it has. The page cannot write stand-ins for the others, so the edits behind them wait.
+   */
+  #awaitProvisional(state: ReplicaState<S>): void {
+    const { copy, subscription } = this.#parts
+    const isLate = this.attempts >= PROVISIONAL_ATTEMPTS
+    if (isLate && copy.own.length === 0) void subscription.replace(storedState(copy))
+    else {
+      this.#tryLater(state)
+      if (isLate) this.#ask(state, new SessionRefusal('missing_dependencies', UNSTORED))
     }
   }
 

@@ -148,7 +148,12 @@ export class ClientEncryption {
 
   #cipherOf(id: string): ContentCipher {
     return {
-      migration: async (...made) => (await loadOnline()).carrierMigration(this.replicaOf(id).bridge, ...made),
+      migration: async (change, isHeld) => {
+        const { bridge } = this.replicaOf(id)
+        // The document may be replaced while the code loads.
+        const { doc } = bridge.plaintext
+        return (await loadOnline()).carrierMigration(bridge, change, doc, isHeld)
+      },
       unsent: async () => (await loadOnline()).unsentContent(this.replicaOf(id).bridge),
       seal: (edit) => this.replicaOf(id).bridge.refusals.seal(edit),
       history: async (read, query) =>

@@ -1,22 +1,17 @@
 /** Carries changes over to another state of their document, without changing what they do. */
 import {
-  type ChangeHeader,
   CoreError,
   encodeBundle,
   type FieldSpecs,
   openChange,
   readBundle,
+  readChangeRecord,
   VersionVector,
 } from '@joinery/core'
-import { type BareDoc, rewriteChange } from '@joinery/core/internal'
+import { type BareDoc, isReadyFor, rewriteChange } from '@joinery/core/internal'
 import { type LocalChange, localChange, nameOf } from './pending-changes.ts'
 import { type Contents, storedVersion } from './replica-state.ts'
 import { isOfNode } from './unsent.ts'
-
-/** Returns whether the document has everything on which a change depends. */
-export function isReadyFor(doc: Pick<BareDoc, 'known'>, { actor, first, deps }: ChangeHeader): boolean {
-  return doc.known(actor) >= first - 1 && deps.every((dep) => doc.known(dep.actor) >= dep.counter)
-}
 
 /** Returns false instead of throwing if the engine rejects a change, for example as belonging to another history. */
 export function isAccepted(apply: () => unknown): boolean {
@@ -69,7 +64,7 @@ export function carry<S extends FieldSpecs>(
     if (doc.known(actor) >= last && change.header.incarnation !== doc.incarnation) return false
     const isNext = doc.known(actor) < first && isOfNode(actor, node) && !change.header.signature
     const bytes = isNext ? rewriteChange(change, { incarnation: doc.incarnation }, doc.checkOf(actor)) : edit.bytes
-    if (!isReadyFor(doc, change.header) || !isAccepted(() => doc.apply(bytes))) return true
+    if (!isAccepted(() => isReadyFor(doc, readChangeRecord(bytes)) && doc.apply(bytes))) return true
     kept.set(nameOf(edit), localChange(bytes, edit.order, 'made'))
     return false
   }

@@ -2,7 +2,6 @@
 import type { FollowedEvents, RemoteOptions } from '@joinery/sync'
 import type { BareRemote } from '@joinery/sync/internal'
 import type { LocalChange } from './pending-changes.ts'
-import type { StashedEdit } from './records.ts'
 
 export interface ReplicaExtension {
   /** The pending changes that were made on this device. */
@@ -14,10 +13,7 @@ export interface ReplicaExtension {
   /** Applies an update that another tab has stored. Returns false if it contradicts a provisional change. */
   receive(update: Uint8Array): boolean
   /** Returns what takes the place of unwritten changes in the stored `parts`, if they cannot stay as they are. */
-  repeat(
-    changes: readonly LocalChange[],
-    parts: readonly Uint8Array[],
-  ): { readonly changes: LocalChange[]; readonly stashed: StashedEdit[] } | undefined
+  replaceUnwritten(changes: readonly LocalChange[], parts: readonly Uint8Array[]): LocalChange[] | undefined
   present(state: Uint8Array): void
   close(): void
 }

@@ -33,7 +33,7 @@ import type { DocumentTabs } from './document-tabs.ts'
 import type { ReplicaExtension } from './extension.ts'
 import type { LogWriter } from './log-writer.ts'
 import { mayWrite } from './may-write.ts'
-import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
+import { isStandIn, type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import type { DocFacts, StashedEdit } from './records.ts'
 import { makeRepair } from './repairs.ts'
 import { baseSnapshotOf, type RebuiltState, type ReplicaState } from './replica-state.ts'
@@ -42,6 +42,7 @@ import { SaveWaiters } from './save-waiters.ts'
 import type { WriteAhead } from './storage-provider.ts'
 import { writePosition } from './stored-log.ts'
 import type { LiveDocEvent } from './types.ts'
+import { isOfNode } from './unsent.ts'
 
 const RESET: LiveDocEvent = { origin: 'reset', patches: [] }
 
@@ -119,7 +120,19 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** The pending changes without the provisional ones of other devices. */
   get own(): readonly LocalChange[] {
-    return this.extension?.own ?? this.state.pending
+    if (this.extension) return this.extension.own
+    const { pending } = this.state
+    return this.log?.record.provisional ? pending.filter((change) => !this.isProvisional(change)) : pending
+  }
+
+  /** In a storage that has never had provisional changes, those of other nodes were copied or imported. */
+  isProvisional({ actor }: LocalChange): boolean {
+    return !!(this.extension ?? this.log?.record.provisional) && !isOfNode(actor, this.#options.context.nodeId)
+  }
+
+  /** Whether users know a pending change as an edit of this device. */
+  isEdit(change: LocalChange): boolean {
+    return !isStandIn(change) && !this.isProvisional(change)
   }
 
   /** Records the permissions reported by the server. */

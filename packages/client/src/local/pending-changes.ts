@@ -37,6 +37,11 @@ export function splitSeed(pending: readonly LocalChange[]): readonly [LocalChang
   return [pending.slice(0, at), pending.slice(at)]
 }
 
+/** A stand-in takes the place of a lost provisional change. It is sent like an edit, but users do not see it. */
+export function isStandIn({ record, bytes }: LocalChange): boolean {
+  return (record ?? readChangeRecord(bytes)).header.standsFor !== undefined
+}
+
 export function countEdits(pending: readonly LocalChange[]): number {
   return beginsWithSeed(pending) ? pending.length - 1 : pending.length
 }
@@ -54,8 +59,9 @@ export function countForPeople(pending: readonly LocalChange[]): number {
   const first = beginsWithSeed(pending) ? 1 : 0
   let { length, count } = counted.get(pending) ?? { length: 0, count: 0 }
   for (length = Math.max(length, first); length < pending.length; length += 1) {
+    if (isStandIn(pending[length] as LocalChange)) continue
     const place = pending[length]?.place
-    if (length === first || place === undefined || place !== pending[length - 1]?.place) count += 1
+    if (count === 0 || place === undefined || place !== pending[length - 1]?.place) count += 1
   }
   counted.set(pending, { length, count })
   return count

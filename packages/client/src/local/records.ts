@@ -21,6 +21,8 @@ export interface DocFacts {
   readonly storeId?: string
   /** Whether the changes were timestamped by a clock that had been checked against the server's. */
   readonly timed?: boolean
+  /** Set once a page with direct connections has stored a change of another node as a pending one. */
+  readonly provisional?: true
   /** When the document was last opened, by the device's clock. */
   readonly openedAtMs?: number
   /** The permissions last reported by the server. */

@@ -77,7 +77,7 @@ export async function readEdits(context: ClientContext, id: string): Promise<Sto
   const own = unique.filter(({ actor }) => isOfNode(actor, context.nodeId))
   // Earlier releases recorded no type. All types but `doc` have a single field, always of the same name.
   const isDoc = () => own.some(({ bytes }) => writtenFields(openChange(bytes)).some(({ name }) => name !== ROOT_FIELD))
-  // Edits on top of another device's provisional changes may have to be repeated, which takes the schema.
+  // Removing another device's provisional changes loads the document again, which takes the schema.
   const type = own.length < unique.length ? undefined : (found?.type ?? (isDoc() ? 'doc' : undefined))
   return { pending: countForPeople(own), changes: countEdits(own), stashed: stashed.length, type }
 }

@@ -47,20 +47,13 @@ export function beginningsOf(changes: readonly LocalChange[]): Dot[] {
   return [...firsts].map(([actor, counter]) => ({ actor, counter }))
 }
 
-/** Returns `lost` and the changes that depend on them. Own changes keep their order, so one takes all later ones. */
-export function withDependents(
-  pending: readonly LocalChange[],
-  lost: ReadonlySet<LocalChange>,
-  own: ReadonlySet<LocalChange>,
-): LocalChange[] {
-  const from = new Map<ActorId, number>()
-  const isLost = ({ actor, counter }: Dot): boolean => counter >= (from.get(actor) ?? Infinity)
-  let hasOwn = false
-  return pending.filter((change) => {
-    const follows = from.has(change.actor) || (hasOwn && own.has(change))
-    if (!(follows || lost.has(change) || recordOf(change).header.deps.some(isLost))) return false
-    if (!from.has(change.actor)) from.set(change.actor, change.first)
-    hasOwn ||= own.has(change)
-    return true
-  })
+/** Returns `lost` and the provisional changes that may depend on them, because they name one of their authors. */
+export function withDependents(provisional: readonly LocalChange[], lost: readonly LocalChange[]): Set<LocalChange> {
+  const all = new Set(lost)
+  const authors = new Set<ActorId>()
+  for (const change of provisional) {
+    if (recordOf(change).actors.some((actor) => authors.has(actor))) all.add(change)
+    if (all.has(change)) authors.add(change.actor)
+  }
+  return all
 }

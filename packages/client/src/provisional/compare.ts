@@ -1,5 +1,5 @@
 /** Compares provisional changes with what the server has stored under the same dots. */
-import { type ActorId, CoreError, type FieldSpecs, isSnapshot, replicaOf } from '@joinery/core'
+import { type ActorId, CoreError, type FieldSpecs, isSnapshot, openChange, replicaOf } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
@@ -73,6 +73,9 @@ export function repeatedIn(
 ): Set<ActorId> {
   const reach = reachOf(update)
   const renewed = new Set([...reach.entries()].flatMap(([actor]) => (doc.known(actor) === 0 ? replicaOf(actor) : [])))
+  // Stand-ins overtake the edits that they serve.
+  for (const { header } of renewed.size > 0 ? changesIn(update).map(openChange) : [])
+    if (header.standsFor) renewed.delete(replicaOf(header.actor))
   const repeated = new Set<ActorId>()
   for (const { actor, first } of provisional.toReversed()) {
     const isStored = first <= reach.get(actor)

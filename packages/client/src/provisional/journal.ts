@@ -1,8 +1,8 @@
 /** Everything that a document has applied, in order. Unlike the document's own history, it is never compacted. */
-import type { FieldSpecs } from '@joinery/core'
+import { type FieldSpecs, isSnapshot } from '@joinery/core'
 import { type BareDoc, partsAt } from '@joinery/core/internal'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
-import { nameOfPart } from './changes.ts'
+import { changesIn, nameOfPart } from './changes.ts'
 import { provisionalLimits } from './limits.ts'
 
 export class Journal<S extends FieldSpecs> {
@@ -32,6 +32,8 @@ export class Journal<S extends FieldSpecs> {
 
   without(changes: readonly LocalChange[]): Uint8Array[] {
     const names = new Set(changes.map(nameOf))
-    return this.parts.filter((part) => !names.has(nameOfPart(part)))
+    return this.parts
+      .flatMap((part) => (isSnapshot(part) ? [part] : changesIn(part)))
+      .filter((part) => !names.has(nameOfPart(part)))
   }
 }

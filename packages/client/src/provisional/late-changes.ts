@@ -69,13 +69,8 @@ export class LateChanges {
     if (wait !== this.#wait) return
     wait.leftMs = Math.max(0, wait.leftMs - waitedMs)
     const isDue = wait.leftMs === 0 || (outcome === 'undeliverable' && ledger.overtaken.has(nameOf(wait.change)))
-    const isLost = outcome === 'refused' || (outcome !== 'done' && isDue)
-    // Nobody must deliver the own edits behind it once they have been repeated.
-    const mustRevoke = isLost && courier?.isSigning && ledger.pending.own.length > 0
-    const isOver = mustRevoke ? await courier.revoke() : isLost
-    if (wait !== this.#wait) return
-    wait.isOver = isOver
-    if (isOver) resubscribe()
+    wait.isOver = outcome === 'refused' || (outcome !== 'done' && isDue)
+    if (wait.isOver) resubscribe()
     else this.#deliverAfter(wait, waitedMs)
   }
 }

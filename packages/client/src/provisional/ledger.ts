@@ -1,51 +1,48 @@
 /** Adds provisional changes to a document's pending list, and confirms or removes them. */
 import { type ChangeRecord, CoreError, type FieldSpecs, isSnapshot } from '@joinery/core'
-import { refusedError } from '../common/refused-error.ts'
 import type { ClientContext } from '../document/context.ts'
 import type { ReplicaParts } from '../document/replica-hooks.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { type LocalChange, nameOf } from '../local/pending-changes.ts'
+import type { RebuiltState } from '../local/replica-state.ts'
+import { take } from '../local/take.ts'
 import { isOfNode } from '../local/unsent.ts'
-import { take } from '../tabs/take.ts'
-import { changesIn, nameOfPart, reachOf } from './changes.ts'
+import { bytesOf, changesIn, nameOfPart, reachOf } from './changes.ts'
 import { compare, repeatedIn } from './compare.ts'
 import type { CarrierOptions, Content } from './content.ts'
 import { Journal } from './journal.ts'
 import { provisionalLimits } from './limits.ts'
 import { forServer } from './own-changes.ts'
 import { Partition } from './partition.ts'
-import { type Removal, stateWithout } from './rebuild.ts'
-import type { Repeated } from './repeat.ts'
+import type { Removal } from './rebuild.ts'
+import { type Remover, removeProvisional } from './removal.ts'
 import type { Verdict } from './types.ts'
-import { repeatUnwritten } from './unwritten.ts'
+import { unwrittenWithStandIns } from './unwritten.ts'
 
-export class Ledger<S extends FieldSpecs> {
-  /** Set until the next catch-up if own changes behind provisional ones may have been sent or delivered. */
-  isUnsure: boolean
+export class Ledger<S extends FieldSpecs> implements Remover<S> {
   /** The names of the changes that their author has taken back. */
   readonly withdrawn: Set<string> = new Set()
   /** Those that a new actor of their device has overtaken: it has repeated them, or has another user now. */
   readonly overtaken: Set<string> = new Set()
   isClosed = false
+  readonly options: CarrierOptions<S>
+  readonly parts: ReplicaParts<S>
   readonly #context: ClientContext
-  readonly #parts: ReplicaParts<S>
   readonly #copy: LocalCopy<S>
   readonly #content: Content<S> | undefined
-  /** The number of confirmations that must be stored before own changes are sent. */
-  #unrecorded = 0
   #partition: Partition
   #journal: Journal<S> | undefined
   /** The changes that the update being applied confirms. */
   #confirming: readonly LocalChange[] = []
 
-  constructor({ context, content }: CarrierOptions<S>, parts: ReplicaParts<S>) {
+  constructor(options: CarrierOptions<S>, parts: ReplicaParts<S>) {
+    const { context, content } = options
+    this.options = options
     this.#context = context
-    this.#parts = parts
+    this.parts = parts
     this.#copy = parts.copy
     this.#partition = new Partition(context)
     this.#content = content
-    this.isUnsure = context.tabs !== undefined
-    content?.attach(this)
   }
 
   get pending(): Partition {
@@ -65,8 +62,6 @@ export class Ledger<S extends FieldSpecs> {
 
   get sendable(): readonly LocalChange[] {
     const { pending } = this.#copy.state
-    if (this.#unrecorded > 0)
-      return this.pending.own.map((own) => (own.state === 'sent' ? own : { ...own, state: 'made' }))
     return this.isEmpty ? pending : forServer(pending, this.#context.nodeId)
   }
 
@@ -83,7 +78,6 @@ export class Ledger<S extends FieldSpecs> {
     const { doc, pending } = copy.state
     const later = doc.changesSince(copy.load(parts, copy.drawActor()).version())
     this.#keep(new Journal(doc, [...parts, ...(later ? changesIn(later) : pending.map(({ bytes }) => bytes))]))
-    this.isUnsure = true
     // The record is written with a delay, so it may lack confirmations that the log has.
     const reaches = parts.filter((part) => nameOfPart(part) === '').map(reachOf)
     this.#confirm(this.pending.provisional.filter(({ actor, last }) => reaches.some((each) => each.get(actor) >= last)))
@@ -103,17 +97,26 @@ export class Ledger<S extends FieldSpecs> {
     // The first pending change would queue the seed as an edit of this device.
     if (this.#copy.state.seed !== undefined) return 'blocked'
     // A steady stream would keep the journal and the stored log from being compacted, so let the server catch up.
-    if (this.#currentJournal().isLong && this.#copy.state.remote?.state === 'live') return 'blocked'
+    if (this.journal().isLong && this.#copy.state.remote?.state === 'live') return 'blocked'
     // A later time would advance this device's clock, and the server would refuse its edits.
     const timeMaxMicros = (this.#context.clock.nowMs() + aheadMsMax) * 1000
     if (header.timeMicros > timeMaxMicros) return 'rejected'
     try {
       if (this.#content?.admits(record) === false) return 'rejected'
+      this.#markStorage()
       return take(this.#copy, new Uint8Array(bytes), { timeMaxMicros }) ? 'applied' : 'blocked'
     } catch (error) {
       if (error instanceof CoreError) return 'rejected'
       throw error
     }
+  }
+
+  /** Tells pages without direct connections that the pending changes of other nodes are provisional. */
+  #markStorage(): void {
+    const { log } = this.#copy
+    if (log === undefined || log.record.provisional) return
+    log.mark({ provisional: true })
+    void log.save()
   }
 
   /** Checks an update before it is applied. If it contradicts a change, replaces the state and returns false. */
@@ -123,10 +126,10 @@ export class Ledger<S extends FieldSpecs> {
       if (isSnapshot(update)) this.#keep(undefined)
       return true
     }
-    const journal = this.#currentJournal()
+    const journal = this.journal()
     const { confirmed, contradicted } = compare(this.#copy, journal, this.pending.provisional, update)
     if (contradicted.length > 0) {
-      this.remove({ lost: contradicted, update, isUnsure: this.isUnsure && isSnapshot(update) })
+      this.remove({ lost: contradicted, update })
       return false
     }
     if (isSnapshot(update)) journal.add(update)
@@ -141,10 +144,11 @@ export class Ledger<S extends FieldSpecs> {
     for (const change of provisional) if (actors.has(change.actor)) this.overtaken.add(nameOf(change))
   }
 
-  repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
+  replaceUnwritten(changes: readonly LocalChange[], parts: readonly Uint8Array[]): LocalChange[] | undefined {
     if (this.isEmpty || changes.length === 0 || this.#copy.logged !== this.#copy.state) return undefined
     try {
-      return repeatUnwritten(this.#copy, { journal: this.#currentJournal(), content: this.#content, changes, parts })
+      const { provisional } = this.pending
+      return unwrittenWithStandIns(this.#copy, { provisional, content: this.#content, changes, parts })
     } catch (error) {
       if (error instanceof CoreError) return undefined
       throw error
@@ -153,7 +157,7 @@ export class Ledger<S extends FieldSpecs> {
 
   /** Applies an update from the stored log. Returns false if it contradicts a change. */
   receive(update: Uint8Array): boolean {
-    const journal = this.isEmpty ? undefined : this.#currentJournal()
+    const journal = this.isEmpty ? undefined : this.journal()
     const found = journal && compare(this.#copy, journal, this.pending.provisional, update)
     if (found?.contradicted.length) return false
     if (isSnapshot(update)) {
@@ -172,20 +176,6 @@ export class Ledger<S extends FieldSpecs> {
     this.#confirming = []
   }
 
-  /** Whether a change is so late that another tab may be about to repeat the edits behind it. */
-  #isContested({ timeMicros }: LocalChange): boolean {
-    const { tabs, clock } = this.#context
-    return tabs !== undefined && clock.nowMs() - timeMicros / 1000 >= provisionalLimits.deliverAfterMs
-  }
-
-  /** Of a confirmation and a removal, the one that is stored first wins. */
-  async #record(): Promise<void> {
-    this.#unrecorded += 1
-    await this.#copy.log?.save()
-    this.#unrecorded -= 1
-    this.#copy.state.remote?.send()
-  }
-
   #confirm(changes: readonly LocalChange[]): void {
     if (changes.length === 0) return
     const { state, log } = this.#copy
@@ -193,44 +183,16 @@ export class Ledger<S extends FieldSpecs> {
     state.pending = state.pending.filter((change) => !done.has(change))
     this.#copy.dropWrittenAhead(changes)
     log?.mark({}, changes)
-    if (changes.some((change) => this.#isContested(change))) void this.#record()
     if (state.pending.length > 0) state.remote?.send()
-    else this.#parts.onStatus()
+    else this.parts.onStatus()
   }
 
   remove(removal: Removal): void {
-    if (this.#content || this.#context.tabs) this.#removeLater(removal)
-    else this.#removeNow(removal)
+    removeProvisional(this, removal)
   }
 
-  /** Ends the subscription first, so that nothing is refused or offered while the content or another tab is busy. */
-  #removeLater({ update, ...rest }: Removal): void {
-    const { state, log, tabs } = this.#copy
-    const removal = { ...rest, ...(update && { update: new Uint8Array(update) }) }
-    state.position = (state.remote ?? state).position
-    this.#parts.subscription.leave()
-    state.remote = undefined
-    const remove = (): void => {
-      if (this.isClosed || state !== this.#copy.state || state.remote !== undefined) return
-      const pending = new Set(state.pending)
-      // Another tab may have seen the server store them.
-      if (removal.lost.every((change) => pending.has(change))) this.#removeNow(removal)
-      else this.#parts.subscription.begin(state)
-    }
-    const exclusively = (task: () => void): void => (log && tabs ? tabs.schedule(task) : task())
-    if (this.#content) this.#content.prepare(remove, exclusively)
-    else exclusively(remove)
-  }
-
-  #removeNow(removal: Removal): void {
-    const { copy, stashed, subscription } = this.#parts
-    const rebuilt = stateWithout(copy, this.#currentJournal(), removal, this.#content)
-    const { doc, base, pending, stashed: edits = [] } = rebuilt
-    this.#keep(base.length > 0 ? new Journal(doc, [...base, ...pending.map(({ bytes }) => bytes)]) : undefined)
-    void stashed.stash(edits)
-    if (edits[0]) copy.waiters.rejectStashed(refusedError(edits[0]))
-    copy.waiters.settle(this.#partition.of(pending).own[0]?.order)
-    void subscription.replace(rebuilt)
+  onRebuilt({ doc, base, pending }: RebuiltState<S>): void {
+    this.#keep(base.length > 0 ? new Journal(doc, [...base, ...bytesOf(pending)]) : undefined)
   }
 
   /** Releases a journal that is no longer needed. */
@@ -238,10 +200,10 @@ export class Ledger<S extends FieldSpecs> {
     if (this.isEmpty && (this.#journal?.isLong || this.#journal?.doc !== this.#copy.state.doc)) this.#keep(undefined)
     if (this.isEmpty) this.overtaken.clear()
     // Another tab may log a provisional change at any time.
-    if (this.#context.tabs && this.#copy.state.synced) this.#currentJournal()
+    if (this.#context.tabs && this.#copy.state.synced) this.journal()
   }
 
-  #currentJournal(): Journal<S> {
+  journal(): Journal<S> {
     const { doc } = this.#copy.state
     const journal = this.#journal?.doc === doc ? this.#journal : new Journal(doc)
     this.#keep(journal)

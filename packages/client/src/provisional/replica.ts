@@ -18,7 +18,6 @@ import { Ledger } from './ledger.ts'
 import { provisionalLimits } from './limits.ts'
 import { forPeer } from './own-changes.ts'
 import { WatchedRemote } from './remote.ts'
-import type { Repeated } from './repeat.ts'
 import type { Courier, DocumentSource, ProvisionalDocument, Source, Verdict } from './types.ts'
 
 export interface Settings {
@@ -87,7 +86,7 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
   }
 
   offer(change: ChangeRecord): Verdict {
-    if (!this.#isExchanging || (this.#ledger.withdrawn.size > 0 && !this.#ledger.isUnsure)) return 'blocked'
+    if (!this.#isExchanging || this.#ledger.withdrawn.size > 0) return 'blocked'
     const verdict = this.#ledger.add(change)
     if (verdict === 'applied') this.#schedule()
     return verdict
@@ -138,8 +137,8 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
     return this.#ledger.receive(update)
   }
 
-  repeat(changes: readonly LocalChange[], parts: readonly Uint8Array[]): Repeated | undefined {
-    return this.#ledger.repeat(changes, parts)
+  replaceUnwritten(changes: readonly LocalChange[], parts: readonly Uint8Array[]): LocalChange[] | undefined {
+    return this.#ledger.replaceUnwritten(changes, parts)
   }
 
   present(state: Uint8Array): void {
@@ -202,7 +201,6 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   #synced(session: DocumentSession, handle: number): void {
     this.#connection = session.welcome
-    this.#ledger.isUnsure = false
     if (this.own.length === 0) this.#wasRefused = false
     for (const source of this.#sources) source.onSynced?.(session, handle)
     this.#schedule()
@@ -210,7 +208,6 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
 
   #suspended(): void {
     this.#connection = undefined
-    if (this.#courier?.isSigning) this.#ledger.isUnsure = true
     for (const source of this.#sources) source.onSuspended?.()
   }
 
@@ -245,18 +242,17 @@ export class ProvisionalReplica<S extends FieldSpecs> implements ReplicaExtensio
       this.#tellWithdrawn(this.own)
     }
     const lost = this.#isRefused ? ledger.pending.provisional : [...this.#takeWithdrawn(), ...this.#overdue()]
-    if (lost.length > 0) ledger.remove({ lost, isUnsure: ledger.isUnsure })
+    if (lost.length > 0) ledger.remove({ lost })
     ledger.trim()
   }
 
-  /** A withdrawal is a peer's claim. It waits while the server may have the change. */
   #takeWithdrawn(): readonly LocalChange[] {
-    const { isUnsure, pending, withdrawn, overtaken } = this.#ledger
+    const { pending, withdrawn, overtaken } = this.#ledger
     if (this.#courier === undefined) {
       for (const name of overtaken) withdrawn.add(name)
       overtaken.clear()
     }
-    if (isUnsure || withdrawn.size === 0) return []
+    if (withdrawn.size === 0) return []
     const lost = pending.provisional.filter((change) => withdrawn.has(nameOf(change)))
     withdrawn.clear()
     return lost

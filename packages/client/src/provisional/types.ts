@@ -51,14 +51,10 @@ export interface DocumentSource {
 
 /** Brings the changes of other devices to the server. */
 export interface Courier extends DocumentSource {
-  /** Whether others may be able to deliver this device's changes. */
-  readonly isSigning: boolean
   /** Called if the stored document has provisional changes. */
   onResumed(): void
   /** Delivers the first change, and as many of the others as can go with it. */
   deliver(changes: readonly ChangeRecord[]): Promise<DeliveryOutcome>
-  /** Keeps others from delivering the changes that this device has signed so far. Resolves to false if that fails. */
-  revoke(): Promise<boolean>
 }
 
 /** Called for each document that this tab opens. */

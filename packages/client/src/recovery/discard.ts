@@ -18,7 +18,7 @@ export async function discard<S extends FieldSpecs>(refused: ReplicaParts<S>, wh
   if (typeof which === 'object') return void (await subscription.replace(storedState(copy)))
   const { refusal } = copy.state
   const id = which === 'all' ? undefined : which
-  const index = id === undefined ? 0 : placeOf(refused, id)
+  const index = placeOf(refused, id)
   const isWaiting = refusal && copy.state.pending[0] && index >= 0
   const rebuilt = isWaiting && tryWithout(refused, index, which)
   const removed = removeStashed(stashed, id)
@@ -71,13 +71,21 @@ function stashOthers<S extends FieldSpecs>(
   index: number,
   refusal: SessionRefusal,
 ): RebuiltState<S> {
+  const edit = splitSeed(copy.state.pending)[1][index]
+  const dropped = edit && editIdOf(edit)
   const edits = stashed.take(refusal)
-  const dropped = edits[index]?.id
   removeStashed(stashed, dropped)
   return { ...storedState(copy), stashed: edits.filter((edit) => edit.id !== dropped) }
 }
 
-/** Returns the index of a pending edit, or -1 if there is none with this id. */
-export function placeOf<S extends FieldSpecs>({ copy }: Pick<ReplicaParts<S>, 'copy'>, id: string): number {
-  return splitSeed(copy.state.pending)[1].findIndex((edit) => editIdOf(edit) === id)
+/** Returns the index of a pending edit, by default the first, or -1 if there is none with this id. */
+export function placeOf<S extends FieldSpecs>({ copy }: Pick<ReplicaParts<S>, 'copy'>, id?: string): number {
+  const [, edits] = splitSeed(copy.state.pending)
+  // A refused seed, or stand-ins without edits, go with the first place.
+  if (id === undefined)
+    return Math.max(
+      0,
+      edits.findIndex((edit) => copy.isEdit(edit)),
+    )
+  return edits.findIndex((edit) => editIdOf(edit) === id)
 }

@@ -1,7 +1,7 @@
 /** Moves edits to a document that lacks some of the changes before them. Touches nothing but that document. */
 import type { FieldSpecs, Patch } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
-import { RepeatedSeries, type SeriesTools } from '@joinery/core/internal/repeat-series'
+import { RepeatedSeries } from '@joinery/core/internal/repeat-series'
 import { RepeatedEdits, type RepeatOptions } from '@joinery/core/repeat'
 import type { LocalChange } from '../local/pending-changes.ts'
 
@@ -18,9 +18,8 @@ interface Rebase<S extends FieldSpecs> {
   readonly load: () => BareDoc<S>
   /** The steps. To reorder edits, list the history again with others selected. */
   readonly passes: readonly (readonly Step[])[]
-  /** The document to change. Without one, no edit is complete. */
-  readonly target: BareDoc<S> | undefined
-  readonly tools?: SeriesTools
+  /** The document to change. */
+  readonly target: BareDoc<S>
   readonly rules: RepeatOptions
 }
 
@@ -36,9 +35,9 @@ export interface Rebased {
   corresponds(value: unknown, original: unknown): boolean
 }
 
-export function rebase<S extends FieldSpecs>({ load, passes, target, tools, rules }: Rebase<S>): Rebased {
+export function rebase<S extends FieldSpecs>({ load, passes, target, rules }: Rebase<S>): Rebased {
   const again = new RepeatedEdits(rules)
-  const series = new RepeatedSeries<S, LocalChange>({ load, tools, again, target })
+  const series = new RepeatedSeries<S, LocalChange>({ load, again, target })
   for (const steps of passes) {
     if (steps !== passes[0]) series.rewind()
     for (const { bytes, edit, relinked } of steps.slice(0, steps.findLastIndex(({ edit }) => edit) + 1)) {

@@ -1,8 +1,8 @@
 /** Builds a document's state with one pending edit removed or moved to the front. */
 import { type FieldSpecs, openChange, replicaOf } from '@joinery/core'
-import { anchoringIn, writtenFields } from '@joinery/core/internal'
+import { anchoringIn, leaveOutFields, writtenFields } from '@joinery/core/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { type LocalChange, localChange, splitSeed } from '../local/pending-changes.ts'
+import { isStandIn, type LocalChange, localChange, splitSeed } from '../local/pending-changes.ts'
 import { type RebuiltState, storedVersion } from '../local/replica-state.ts'
 import { storedState } from '../refusals/rebuild.ts'
 import { leaveOut } from '../refusals/replay.ts'
@@ -17,15 +17,21 @@ export function withoutEdit<S extends FieldSpecs>(copy: LocalCopy<S>, index: num
   const isOwn = ownIn(copy)
   // Repeating the provisional changes that an earlier client has stored would double them.
   const steps = stepsOf(edits, (edit, i) => i !== index && isOwn(edit))
-  if (edits.length === 1 || !edits.every(isOwn)) return rebased(copy, [steps])?.state
+  const others = edits.filter((edit, i) => i !== index && !isStandIn(edit))
+  if (others.length === 0 || !edits.every(isOwn)) return rebased(copy, [steps])?.state
+  // A stand-in must not name a field that only the discarded edit has, because the server may refuse that field.
+  const edited = new Set(others.flatMap(fieldsOf))
+  const narrowed = edits.map((edit) =>
+    isStandIn(edit) ? { ...edit, bytes: leaveOutFields(edit.bytes, (name) => !edited.has(name)) } : edit,
+  )
   const repeating = (repeated: readonly LocalChange[]) => {
     const chosen = new Set(repeated)
     const leftOut = new Set(edits.flatMap((edit, i) => (i === index || chosen.has(edit) ? i : [])))
-    const kept = leaveOut(edits, leftOut).values()
+    const kept = leaveOut(narrowed, leftOut).values()
     return rebased(copy, [steps.map((step, i) => (leftOut.has(i) ? step : { relinked: kept.next().value, ...step }))])
   }
   // Only repeating an edit shows whether it would mean something else, as the undo of the discarded edit does.
-  const fields = edits.map(({ bytes }) => writtenFields(openChange(bytes)).map(({ name }) => name))
+  const fields = edits.map((edit) => (isStandIn(edit) ? [] : fieldsOf(edit)))
   const related = new Set(edits.filter((_, i) => i > index && fields[i]?.some((name) => fields[index]?.includes(name))))
   const repeated = new Set(
     related.size > 0 ? repeating([...related])?.dependent.filter((edit) => related.has(edit)) : [],
@@ -59,6 +65,8 @@ export function withOnly<S extends FieldSpecs>(
   const result = rebased(copy, [stepsOf(splitSeed(copy.state.pending)[1], (edit) => kept.has(edit))])
   return result?.incomplete.length === 0 ? result.state : undefined
 }
+
+const fieldsOf = ({ bytes }: LocalChange): string[] => writtenFields(openChange(bytes)).map(({ name }) => name)
 
 function ownIn<S extends FieldSpecs>({ state }: LocalCopy<S>) {
   return ({ actor }: LocalChange): boolean => replicaOf(actor) === replicaOf(state.actor.id)

@@ -17,7 +17,7 @@ export async function retryFirst<S extends FieldSpecs>(refused: ReplicaParts<S>,
   const { copy, subscription, onStatus } = refused
   const index = placeOf(refused, id)
   if (index < 0) refuse('CLIENT_ARGUMENT', `no edit with the id "${id}" can be retried`)
-  const rebuilt = index === 0 ? undefined : withEditFirst(copy, index)
+  const rebuilt = index === placeOf(refused) ? undefined : withEditFirst(copy, index)
   if (rebuilt === undefined) return false
   const first = splitSeed(rebuilt.pending)[1][0]
   const replaced = subscription.replace(rebuilt)

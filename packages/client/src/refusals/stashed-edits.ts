@@ -39,7 +39,7 @@ export class StashedEdits<S extends FieldSpecs> {
 
   get count(): number {
     const { refusal, pending } = this.#copy.state
-    return this.edits.length + (refusal ? countEdits(pending) : 0)
+    return this.edits.length + (refusal ? countEdits(pending.filter((change) => this.#copy.isEdit(change))) : 0)
   }
 
   /** Describes the pending changes of a state as refused for `reason`. */
@@ -47,7 +47,9 @@ export class StashedEdits<S extends FieldSpecs> {
     const [seed, edits] = splitSeed(pending)
     if (edits.length === 0) return []
     const base = [...earliestBaseOf({ doc, pending }), ...seed.map(({ bytes }) => bytes)]
-    return describeEdits(this.#copy.load(base, this.#copy.drawActor(), doc.incarnation), edits, reason)
+    return describeEdits(this.#copy.load(base, this.#copy.drawActor(), doc.incarnation), edits, reason, (edit) =>
+      this.#copy.isEdit(edit),
+    )
   }
 
   /** Stashes and returns all pending edits. The caller must store them with the replacement state. */

@@ -7,8 +7,8 @@ import type { LocalCopy } from '../local/local-copy.ts'
 import { nameOf } from '../local/pending-changes.ts'
 import { type DocRecord, storedOf } from '../local/records.ts'
 import { OWN } from '../local/stored-log.ts'
+import { take } from '../local/take.ts'
 import { isMadeBy } from '../local/unsent.ts'
-import { take } from './take.ts'
 
 /** What the storage has beyond the replica's cursor. */
 interface News extends StoredContent {

@@ -37,10 +37,6 @@ export class SigningCourier implements Courier {
     this.#signatures = new Signatures(document.options)
   }
 
-  get isSigning(): boolean {
-    return this.#key !== undefined
-  }
-
   sign(changes: readonly ChangeRecord[]): SignatureList | undefined {
     if (this.#key === undefined) return undefined
     const key = fromBase64(this.#key.key)
@@ -69,15 +65,15 @@ export class SigningCourier implements Courier {
     return batch.length === 0 ? 'undeliverable' : this.#ask({ kind: 'deliver', ticket, changes: batch })
   }
 
-  async revoke(): Promise<boolean> {
+  /** Keeps others from delivering the changes that this device has signed so far. */
+  async #revoke(): Promise<void> {
     this.#owesRevocation = (await this.#ask({ kind: 'revoke' })) === 'later'
-    return !this.#owesRevocation
   }
 
   onSynced(session: DocumentSession, handle: number): void {
     if (this.#subscription) return
     this.#subscription = { session, handle, isServed: false }
-    void (this.#owesRevocation ? this.revoke() : this.#ask({ kind: 'key' }))
+    void (this.#owesRevocation ? this.#revoke() : this.#ask({ kind: 'key' }))
   }
 
   onSuspended(): void {
@@ -104,7 +100,7 @@ export class SigningCourier implements Courier {
   }
 
   onWithdrawn(): void {
-    void this.revoke()
+    void this.#revoke()
   }
 
   close(): void {

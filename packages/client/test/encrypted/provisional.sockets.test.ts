@@ -55,10 +55,10 @@ it('saves edits behind those of an author who has left, after a reload, and merg
   await ben.browser.restart()
   expect(bodyOf(ben.doc)).toBe('>ABC')
   expect(await converge(witness, ben.browser)).toBe('>B')
-  expect([...(await converge(witness, ann.browser, ben.browser))].sort().join('')).toBe('>ABC')
+  expect(await converge(witness, ann.browser, ben.browser)).toBe('>ABC')
 })
 
-it('shows and repeats the first edit after a reload, which restates the removals of a compaction', async () => {
+it('shows and saves the first edit after a reload, which restates the removals of a compaction', async () => {
   const { ann, ben, witness } = await startRoom(undefined, { ...manual, looseEnvelopesMax: 2 })
   for (const word of 'bb') await write(ben.doc, word)
   await compact(ben.doc)
@@ -72,7 +72,7 @@ it('shows and repeats the first edit after a reload, which restates the removals
   expect(await converge(witness, ben.browser)).toBe('>bbB')
 })
 
-it('repeats and counts unsealed edits, and those made during the removal', async () => {
+it('saves and counts unsealed edits, and those made during the removal', async () => {
   const { ann, ben, witness } = await startRoom(undefined, { ...manual, envelopeMsMin: 600_000 })
   await ben.browser.setOnline(false)
   await show(ann, ben, 'A')
@@ -87,7 +87,7 @@ it('repeats and counts unsealed edits, and those made during the removal', async
   expect(witness.tab.doc.toJSON().title).toBe('his')
 })
 
-it('removes a refused change, and stashes an edit inside it: readable, and sealed in the storage', async () => {
+it('removes a refused change, and saves the edits behind it without its content', async () => {
   const { ann, ben, witness, world } = await startRoom()
   const [hers, his] = [await openCards(ann), await openCards(ben)]
   hers.change(({ cards }) => cards.create().name.set('hers'))
@@ -99,13 +99,12 @@ it('removes a refused change, and stashes an edit inside it: readable, and seale
   await until(() => hers.status.refused > 0)
   expect(bodyOf(ann.doc)).toBe('>A')
   ben.port.withdraw(ann.withdrawn)
-  await expect(his.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  await his.saved()
   await hers.refused.discard('all')
   expect(await converge(witness, ann.browser, ben.browser)).toBe('>B')
   await ben.browser.restart()
-  expect(ben.doc.refused.list).toMatchObject([{ code: 'missing_dependencies', patches: [{ value: 'renamed' }] }])
-  const [stored = expect.fail()] = bridgeOf(ben.doc).carrier.refused
-  expect(JSON.stringify(stored) + Buffer.from(stored.change, 'base64')).not.toContain('renamed')
+  expect(ben.doc.refused.list).toEqual([])
+  expect(Buffer.from((await openCards(ben)).snapshot()).includes('hers')).toBe(false)
 })
 
 /** A carrier as a program sees it that knows all types. */
@@ -119,7 +118,7 @@ function nextChange({ doc }: Peer, mutate: (root: FullCarrier) => void) {
   return readChangeRecord(Doc.load(carrier.snapshot(), { actor, schema: fullSchema }).change(mutate) ?? expect.fail())
 }
 
-it('repeats edits if the server contradicts a change while the page is loading', async () => {
+it('keeps edits if the server contradicts a change while the page is loading', async () => {
   const { ann, ben, witness } = await startRoom()
   await ben.browser.setOnline(false)
   const { plaintext, outbox } = bridgeOf(ann.doc)
@@ -161,7 +160,7 @@ it('takes only new envelopes with edits', async () => {
   expect(ben.port.offer(files)).toBe('applied')
 })
 
-it('repeats the edits of two tabs once, and stashes what was not written yet', async () => {
+it('saves the edits of two tabs, including what was not written yet', async () => {
   const { ann, ben, witness } = await startRoom()
   const { doc: firstTab, port } = ben
   await ben.browser.toggleTab()
@@ -178,12 +177,9 @@ it('repeats the edits of two tabs once, and stashes what was not written yet', a
     bridgeOf(ben.doc).outbox.flush()
   })
   ben.giveUp(port)
-  await expectBody(ben.doc, '>12')
-  expect(await converge(witness, ben.browser)).toBe('>12')
-  await expect.poll(() => firstTab.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
-  await ben.browser.restart()
-  expect(ben.doc.refused.list).toMatchObject([{ patches: [{ value: '3' }] }])
-  await ben.doc.refused.discard(ben.doc.refused.list[0]?.id ?? '')
+  await expectBody(ben.doc, '>123')
+  expect(await converge(witness, ben.browser)).toBe('>123')
+  expect(await converge(witness, ann.browser, ben.browser)).toBe('>A123')
   expect(ben.doc.refused.list).toEqual([])
 })
 
@@ -211,13 +207,13 @@ describe.each(['first', 'second'])('provisional content in a %s tab', (role) => 
     expect(kindsOf(firstTab)).toContain('pack')
   })
 
-  it('does not stay in the snapshot for a new key', async () => {
+  it('does not get into the snapshot for a new key', async () => {
     const { ben, witness } = await start()
     await witness.tab.sharing.remove('user:ann')
     await until(() => ben.browser.tab.sharing.status.members.length === 2)
     await bridgeOf(ben.doc).compact()
     const { inbox } = bridgeOf(ben.doc)
-    expect([...inbox.unsent].map((id) => inbox.envelopes.get(id)?.part?.kind)).toContain('snapshot')
+    expect([...inbox.unsent].map((id) => inbox.envelopes.get(id)?.part?.kind)).not.toContain('snapshot')
     type(ben.doc, 'B')
     await ben.doc.durable()
     ben.giveUp()

@@ -35,6 +35,6 @@ it.each([...Array(40).keys()])('reaches all that shuffled, overlapping parts wit
   }
   expect(actual.toJSON()).toEqual(model.toJSON())
   for (const { id } of ACTORS.map(actorOf)) expect(known(id)).toBe(model.known(id))
-  expect(replay(parts, { from: known }).steps).toEqual([])
+  expect(replay(parts, { from: actual }).steps).toEqual([])
   expect(replay(history).steps.filter(({ part }) => part.kind === 'snapshot')).toEqual([])
 })

@@ -37,11 +37,11 @@ it.each(['returns', 'has left'])('a migration waits for a change whose author %s
   await expect.poll(() => doc.root.summary.value).toBe(author === 'returns' ? '>A' : '>')
 })
 
-it('undo keeps the steps before a removed change', async () => {
+it('undo keeps the steps before and behind a removed change', async () => {
   const { ben, witness } = await shown()
   await converge(ben, witness)
-  ben.doc.undo.undo()
-  expect([ben.text, ben.doc.root.votes.value, ben.doc.undo.canUndo]).toEqual(['>B', 0, false])
+  while (ben.doc.undo.canUndo) ben.doc.undo.undo()
+  expect([ben.text, ben.doc.root.votes.value]).toEqual(['>', 0])
 })
 
 it('a server that has lost the document does not get the change from another device', async () => {
@@ -64,17 +64,41 @@ it('the inspector does not list the change as unsent', async () => {
   expect(Array.from({ length: rows.length }, (_, i) => rows.at(i)?.key?.slice(0, 3))).toEqual(['ben', 'ben'])
 })
 
-it('a client without the feature lists the change as refused, until one with it opens the document', async () => {
-  const { anna, ben, witness } = await shown(600_000)
+it.each(['the change arrives', 'a client with the feature takes over'])(
+  'a client without the feature neither counts nor lists the change, and keeps the edits behind it until %s',
+  async (event) => {
+    const { anna, ben, witness } = await shown()
+    await ben.client.close()
+    const plain = ben.connect()
+    const doc = plain.open('notes', schema)
+    await doc.ready
+    expect([`${doc.root.body}`, doc.status.pending]).toEqual(['>AB', 2])
+    ben.line.restore()
+    await expect
+      .poll(() => doc.refused.list)
+      .toMatchObject([{ code: 'missing_dependencies', patches: [{ value: 'B' }] }])
+    if (event === 'the change arrives') {
+      await converge(anna)
+      await expect.poll(() => [witness.text, doc.refused.list]).toEqual(['>AB', []])
+    } else {
+      await plain.close()
+      await ben.start()
+      await converge(ben, witness)
+      expect([witness.text, ben.doc.refused.list]).toEqual(['>B', []])
+    }
+  },
+)
+
+it('a client without the feature drops a late change that no edit follows', async () => {
+  const { anna, ben } = await room()
+  anna.type('A')
+  await anna.showTo(ben)
   await ben.client.close()
+  const doc = ben.connect().open('notes', schema)
+  await doc.ready
+  expect(`${doc.root.body}`).toBe('>A')
   ben.line.restore()
-  const plain = ben.connect()
-  const doc = plain.open('notes', schema)
-  await expect.poll(() => doc.refused.list.map(({ code }) => code)).toEqual(['permission_denied', 'behind'])
-  await plain.close()
-  await ben.start()
-  await converge(anna, ben, witness)
-  expect([witness.text, ben.doc.refused.list]).toEqual(['>AB', []])
+  await expect.poll(() => [`${doc.root.body}`, doc.refused.list]).toEqual(['>', []])
 })
 
 it('a client without the feature sends the edits behind a change that the server has stored meanwhile', async () => {
@@ -84,17 +108,4 @@ it('a client without the feature sends the edits behind a change that the server
   ben.line.restore()
   await ben.connect().open('notes', schema).saved()
   await expect.poll(() => witness.text).toBe('>AB')
-})
-
-it('a client without the feature discards all provisional changes, and sends none as its own', async () => {
-  const { anna, ben, witness } = await shown(600_000)
-  anna.type('C')
-  await anna.showTo(ben)
-  await ben.client.close()
-  ben.line.restore()
-  const doc = ben.connect().open('notes', schema)
-  await expect.poll(() => doc.status.refused).toBe(3)
-  await doc.refused.discard()
-  await doc.saved()
-  await expect.poll(() => witness.text).toBe('>B')
 })

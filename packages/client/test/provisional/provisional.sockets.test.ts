@@ -68,11 +68,10 @@ it('saves edits behind those of an author who has left, and merges them once whe
   await converge(ben, witness)
   expect(witness.doc.toJSON()).toEqual({ body: '>B', votes: 1 })
   await converge(anna, ben, witness)
-  // A separator may show between repeated letters, which would otherwise join two people's words.
-  expect([[...witness.text].sort().join('').trim(), witness.doc.root.votes.value]).toEqual(['>ABC', 3])
+  expect(witness.doc.toJSON()).toEqual({ body: '>ABC', votes: 3 })
 })
 
-it.each(['', 'C'])('removes a change as soon as the server has its repetition, merged with %j', async (more) => {
+it.each(['', 'C'])('confirms a change that the server has stored behind a stand-in, followed by %j', async (more) => {
   const { anna, ben, witness } = await room()
   anna.type('A')
   await anna.showTo(ben)
@@ -83,10 +82,10 @@ it.each(['', 'C'])('removes a change as soon as the server has its repetition, m
   ben.port.withdraw(versions.map(([actor]) => ({ actor, counter: 1 })))
   await converge(ben, witness)
   await converge(anna, ben, witness)
-  expect([...anna.text].sort().join('')).toBe(`>AB${more}`)
+  expect([anna.text, anna.resets]).toEqual([`>AB${more}`, 0])
 })
 
-it('removes a refused change, keeps the edits behind it, and stashes those inside it', async () => {
+it('removes a refused change, and keeps the edits behind it', async () => {
   const { anna, ben, witness } = await room({
     isOnline: true,
     policy: ({ action, principal }) => action !== 'write' || principal.node !== 'anna' || 'no',
@@ -101,12 +100,32 @@ it('removes a refused change, keeps the edits behind it, and stashes those insid
   await until(() => anna.doc.status.refused > 0, 'refused')
   expect(anna.doc.status.refused).toBe(2)
   ben.port.withdraw(anna.withdrawn)
-  await expect(ben.doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  await ben.doc.saved()
   await anna.doc.refused.discard('all')
   await converge(anna, ben, witness)
-  expect(witness.doc.toJSON()).toEqual({ body: '>B' })
+  expect(witness.doc.toJSON()).toEqual({ body: '>B', cards: [] })
+  expect(Buffer.from(witness.doc.snapshot()).includes('hers')).toBe(false)
   await ben.reload()
-  expect(ben.doc.refused.list).toMatchObject([{ code: 'missing_dependencies', patches: [{ value: 'renamed' }] }])
+  expect(ben.doc.refused.list).toEqual([])
+})
+
+it('lists no stand-in among refused edits, and saves the edits in other fields once the first is discarded', async () => {
+  const { anna, ben, witness } = await room({
+    waitMsMax: 50,
+    policy: (request) =>
+      request.action !== 'write' || !request.fields.includes('cards') || request.principal.node === 'anna' || 'no',
+  })
+  anna.doc.change(({ cards, body }) => [cards.create(), body.append('AA')])
+  await anna.showTo(ben)
+  ben.doc.change(({ cards }) => cards.create())
+  ben.doc.change(({ body }) => body.insert(2, 'B'))
+  ben.line.restore()
+  await expect.poll(() => ben.doc.refused.list.map(({ code }) => code)).toEqual(['permission_denied', 'behind'])
+  expect(ben.doc.status.refused).toBe(2)
+  await ben.doc.refused.discard()
+  await converge(ben, witness)
+  await converge(anna, ben, witness)
+  expect([witness.text, witness.doc.root.cards.length]).toEqual(['>ABA', 1])
 })
 
 it.each([0, 20])('replaces a change whose dots the server has with other content, %i changes later', async (later) => {

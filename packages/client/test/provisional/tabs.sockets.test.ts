@@ -87,22 +87,26 @@ it("keeps another tab's edits in order, including unwritten ones", async () => {
   await converge(first, second, witness)
   expect(witness.doc.toJSON()).toEqual({ body: '>1234', cards: [{ name: 'hers' }] })
   await converge(ben, first, second, witness)
-  expect([witness.text.replace('B', ''), first.doc.refused.list]).toEqual(['>1234', []])
+  expect([witness.text, first.doc.refused.list]).toEqual(['>B1234', []])
   await until(() => Object.keys(texts).length === 0)
 })
 
-it.each([true, false])("stashes another tab's edit inside a lost record; written: %s", async (isWritten) => {
-  const { first, openTab, show, duringRemoval } = await browser()
-  const second = await openTab()
-  await show(second)
-  const rename = () => second.doc.change(({ cards }) => cards.at(0)?.name.set('renamed'))
-  if (isWritten) rename()
-  await second.doc.durable()
-  await duringRemoval(() => isWritten || rename())
-  await expect(second.doc.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
-  await expect.poll(() => second.doc.refused.list).toMatchObject([{ patches: [{ value: 'renamed' }] }])
-  expect(first.text).toBe('>1')
-})
+it.each([true, false])(
+  "shows another tab's edit inside a lost record once that arrives; written: %s",
+  async (isWritten) => {
+    const { ben, witness, first, openTab, show, duringRemoval } = await browser()
+    const second = await openTab()
+    await show(second)
+    const rename = () => second.doc.change(({ cards }) => cards.at(0)?.name.set('renamed'))
+    if (isWritten) rename()
+    await second.doc.durable()
+    await duringRemoval(() => isWritten || rename())
+    await converge(first, second, witness)
+    expect([witness.text, witness.doc.root.cards.length]).toEqual(['>1', 0])
+    await converge(ben, first, second, witness)
+    expect([witness.doc.root.cards.toJSON(), second.doc.refused.list]).toEqual([[{ name: 'renamed' }], []])
+  },
+)
 
 it.each([2, 3])('a tab that has missed a removal drops the change, among %i tabs', async (tabs) => {
   const { witness, first, openTab, show, withdraw } = await browser()

@@ -7,7 +7,7 @@ import type { FieldSpecs } from '../document/schema.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Register } from '../kernel/registers/register.ts'
-import type { Guard, Writes } from '../kernel/repetition.ts'
+import type { Writes } from '../kernel/repetition.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
 import { storeOrder } from '../rich/block-order.ts'
 import { anchoring, textOf } from '../rich/copied-anchors.ts'
@@ -73,15 +73,11 @@ export class CopiedContent {
   }
 
   #newRepetition(convert: Convert | undefined): RepeatedEdits {
-    const guard: Guard = {
-      refuses: () => false,
-      aroundFields: (_, repeat) => repeat(),
-      refusesKey: (_, map, __, key) => this.#formatsIn(map)?.omitted.has(key) === true,
-    }
+    const skipsKey = (map: Container, key: string): boolean => this.#formatsIn(map)?.omitted.has(key) === true
     const transfer: typeof anchoring.transfer = ({ from, to, key }, value) =>
       this.#formatsIn(from)?.translate(key, value, textOf(to) as Text) ?? value
     const rename = convert && ((json: string) => JSON.stringify(convert(JSON.parse(json) as JsonValue)))
-    return new RepeatedEdits({ guard, anchoring: { ...anchoring, transfer }, rename })
+    return new RepeatedEdits({ skipsKey, anchoring: { ...anchoring, transfer }, rename })
   }
 
   #formatsIn(map: Container | undefined): CopiedFormats | undefined {

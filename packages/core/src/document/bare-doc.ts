@@ -15,6 +15,7 @@ import { includes, type VersionVector } from '../causality/version-vector.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
+import { reusedActor } from '../kernel/codec.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { sourceOf } from '../kernel/derived.ts'
 import { Handle } from '../kernel/handle.ts'
@@ -117,6 +118,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
   [$.transact](mutate: (root: Fields<S>) => unknown, options: ChangeOptions): ChangeRecord | undefined {
     const site = this.#site
     if (site.open) refuse('CORE_PRECONDITION_FAILED', 'doc.change() cannot be nested')
+    if (site.reserved?.has(site.first)) reusedActor()
     if (options !== NO_NOTE) {
       checkNote(options)
       if (options.observed !== undefined) observe(site, options.observed)
@@ -305,6 +307,16 @@ export function diffOf<S extends FieldSpecs>(
   if (!includes(to, from)) refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
   const changes = doc[$.replica].history.changesUpTo(to)
   return patchesOf(docAt(doc, from, BareDoc<S>), changes)
+}
+
+/** Returns whether a document has everything that a change needs, or stand-ins for it. Throws `CORE_DECODE_*`. */
+export function isReadyFor<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>, change: ChangeRecord): boolean {
+  return doc[$.replica].need(change) === undefined
+}
+
+/** Returns the highest counter of an actor that a document knows, or has a stand-in for. */
+export function reachOf<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>, actor: ActorId): number {
+  return doc[$.replica].past.reach(actor)
 }
 
 /** Returns whether a document is empty or contains only a seed. */

@@ -1,17 +1,20 @@
 /** Decodes and applies incoming changes, reusing one reader and decoder for all of them. */
-import { packDot } from '../causality/dot.ts'
+import { CausalContext } from '../causality/causal-context.ts'
+import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { Reader } from '../codec/reader.ts'
 import { viewOf } from '../codec/words.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { Decoder } from '../kernel/codec.ts'
 import type { Container, ContainerSite } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { Interval } from '../kernel/dots.ts'
+import { checkMentioned, Interval } from '../kernel/dots.ts'
 import { blockFormat } from '../kernel/frame.ts'
+import type { Ordered } from '../kernel/lists/ordered.ts'
 import * as $ from '../kernel/members.ts'
+import { isAwaited } from '../kernel/seen.ts'
 import { SELF } from '../kernel/site.ts'
 import type { Beginning } from './beginnings.ts'
-import { bytesOf, type ChangeRecord, isRecord, readRecord } from './change.ts'
+import { bytesOf, type ChangeRecord, type Head, isRecord, readRecord } from './change.ts'
 import type { ChangeLog } from './change-log.ts'
 import { STAGED_BYTES_MAX } from './change-log-layout.ts'
 import type { Past } from './past.ts'
@@ -66,12 +69,27 @@ export class ChangeReader {
     this.#read()
   }
 
+  /**
+   * Returns an id that a change needs in a sequence, if a stand-in has reserved it without adding it there. A stand-in
+   * has only the placeholders that its author's edits need. Throws `CORE_DECODE_*`.
+   */
+  missingId(record: ChangeRecord): Head | undefined {
+    let missing: Head | undefined
+    this.#input.needs = (sequence, id) => {
+      if (isAwaited(this.#site, id) && !this.#claim.has(id) && (sequence as Ordered<unknown>)[$.lacks](id))
+        missing = { actor: this.#site.actors.id(dotActor(id)), counter: dotCounter(id) }
+    }
+    this.validate(record)
+    return missing
+  }
+
   /** Applies the change from `open` atomically and returns its author's index. Throws `CORE_DECODE_*`. */
   perform(record: ChangeRecord): number {
     const input = this.#input
     const at = this.from + record.payloadAt
     this.#begin(record, at, true)
-    if (!FAST_PATHS || input.strangers || !this.#root[$.joinPlain](input)) {
+    const hasPlaceholders = input.reserved !== undefined || input.site.reserved?.has(this.#claim.from)
+    if (!FAST_PATHS || input.strangers || hasPlaceholders || !this.#root[$.joinPlain](input)) {
       this.reader.at = at
       this.#read()()
     }
@@ -103,6 +121,14 @@ export class ChangeReader {
     input.partEnd = this.reader.end
     this.#claim.from = packDot(input.author as number, header.first)
     this.#claim.to = this.#claim.from + header.length - 1
+    input.reserved = undefined
+    if (header.standsFor) this.#reserve(input.actors[1] as number, header.standsFor.counter)
+  }
+
+  #reserve(actor: number, last: number): void {
+    this.#input.reserved = new CausalContext()
+    this.#input.reserved.advance(actor, last)
+    checkMentioned(this.#input, actor, last)
   }
 
   #internActors({ actors, header, bytes }: ChangeRecord): void {

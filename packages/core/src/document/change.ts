@@ -3,7 +3,7 @@
  * that a relay can order, deduplicate and serve changes without decoding their content.
  *
  *     kind  flags  incarnation  actors  first  length  chain check  time  deps
- *     [author]  [message]  [schema version]  [signature]  payload
+ *     [author]  [message]  [schema version]  [signature]  [stand-in]  payload
  */
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
@@ -18,7 +18,7 @@ import { refuse } from '../errors.ts'
 import { KIND_CHANGE, kindIn } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
-import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE } from './change-layout.ts'
+import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE, STAND_IN } from './change-layout.ts'
 
 /** A point in the history of one actor. */
 export interface Head {
@@ -56,6 +56,8 @@ export interface ChangeHeader extends ChangeNote {
   readonly timeMicros: number
   /** The latest dots that the author had seen, excluding its own previous change. Sorted. */
   readonly deps: readonly Head[]
+  /** Set if the change stands in for another actor's change, which ends with this dot and may never arrive. */
+  readonly standsFor?: Head
 }
 
 /** A change whose header is decoded and whose payload is not. */
@@ -191,7 +193,7 @@ export function readRecord(bytes: Uint8Array, reader: Reader, view: DataView, kn
   const depsAt = reader.at - from
   const header = headerOf(prefix, { first, length, previous, timeMicros }, readDeps(reader, prefix.actors))
   const noteAt = reader.at - from
-  if (prefix.flags !== 0) readNote(reader, prefix.flags, header)
+  if (prefix.flags !== 0) readNote(reader, prefix, header)
   const check = checksumOf(view, from, reader.end, prefix.start)
   return withBytes({ header, prefix, depsAt, noteAt, payloadAt: reader.at - from, check }, bytes)
 }
@@ -221,11 +223,17 @@ export function writeLink(writer: Writer, prefix: Beginning, { first, length, pr
 }
 
 /** Reads change metadata directly into a header that is not yet shared, which avoids copying the header. */
-function readNote(reader: Reader, flags: number, header: Noted): void {
+function readNote(reader: Reader, { flags, actors }: Beginning, header: Noted): void {
   if (flags & AUTHOR) header.author = reader.string(limits.noteBytesMax)
   if (flags & MESSAGE) header.message = reader.string(limits.noteBytesMax)
   if (flags & SCHEMA_VERSION) header.schemaVersion = reader.varint()
   if (flags & SIGNATURE) header.signature = readBlock(reader, limits.noteBytesMax)
+  if (flags & STAND_IN) {
+    header.standsFor = {
+      actor: actors[1] ?? reader.invalid('invalid encoding'),
+      counter: reader.varint(limits.dotCounterMax) || reader.invalid('value out of range'),
+    }
+  }
 }
 
 type Noted = { -readonly [K in keyof ChangeHeader]: ChangeHeader[K] }

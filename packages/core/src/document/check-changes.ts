@@ -7,7 +7,7 @@ import { checksum32 } from '../codec/checksum.ts'
 import { refuse } from '../errors.ts'
 import { reusedActor } from '../kernel/codec.ts'
 import { type CausalBuffer, keyOf } from './causal-buffer.ts'
-import { type ChangeRecord, lastOf } from './change.ts'
+import { type ChangeRecord, type Head, lastOf } from './change.ts'
 import type { Past } from './past.ts'
 
 /** The document state that changes are validated against. */
@@ -15,7 +15,7 @@ export interface History {
   readonly incarnation: string | undefined
   /** The local actor. New incoming changes under this id are rejected. Undefined while saved state is loading. */
   readonly own: ActorId | undefined
-  readonly past: Pick<Past, 'known' | 'checkOf'>
+  readonly past: Pick<Past, 'known' | 'reach' | 'checkOf'>
   /** Returns the applied change that ends at counter `last`, if it is still in the log. */
   logged(actor: ActorId, last: number): Uint8Array | undefined
   readonly buffer: CausalBuffer
@@ -28,18 +28,22 @@ export function checkChanges(changes: readonly ChangeRecord[], history: History)
   const { incarnation, buffer } = history
   const heads = new Map<ActorId, ChangeRecord>()
   const blocked = new Map<string, ChangeRecord>()
+  const reserved = new Map<ActorId, number>()
   let blockedBytes = 0
   const knownOf = (actor: ActorId): number => {
     const head = heads.get(actor)
     return head ? lastOf(head.header) : history.past.known(actor)
   }
+  const isMet = ({ actor, counter }: Head): boolean =>
+    Math.max(knownOf(actor), history.past.reach(actor), reserved.get(actor) ?? 0) >= counter
   for (const change of changes) {
     const { header } = change
     if (header.incarnation !== incarnation) otherIncarnation()
     if (!isNews(change, heads.get(header.actor), history)) continue
     history.read(change)
     const follows = header.first === knownOf(header.actor) + 1
-    if (follows && header.deps.every((dep) => knownOf(dep.actor) >= dep.counter)) {
+    if (follows && header.deps.every(isMet)) {
+      if (header.standsFor && !isMet(header.standsFor)) reserved.set(header.standsFor.actor, header.standsFor.counter)
       heads.set(header.actor, change)
       continue
     }

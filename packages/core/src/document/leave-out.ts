@@ -1,6 +1,9 @@
 /** Removes unsent changes, and rewrites the changes that follow them. */
 import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
+import { Reader } from '../codec/reader.ts'
+import { Writer } from '../codec/writer.ts'
+import * as limits from '../limits.ts'
 import { type ChangeHeader, openChange } from './change.ts'
 import { rewriteChange } from './restamp.ts'
 
@@ -45,4 +48,23 @@ export function leaveOutChanges(changes: readonly Uint8Array[], isLeftOut: (inde
     ends.set(actor, { last: first + length - 1, check: checksum32(written) })
     return [written]
   })
+}
+
+/** Returns an unsent change without its edits of some root fields. Its author's later changes must be linked again. */
+export function leaveOutFields(bytes: Uint8Array, isLeftOut: (name: string) => boolean): Uint8Array {
+  const { payloadAt } = openChange(bytes)
+  const reader = new Reader(bytes, payloadAt)
+  const kept: Uint8Array[] = []
+  for (let left = reader.count(3); left > 0; left -= 1) {
+    const { at } = reader
+    const name = reader.string(limits.keyBytesMax)
+    reader.byte()
+    reader.skip(reader.varint())
+    if (!isLeftOut(name)) kept.push(bytes.subarray(at, reader.at))
+  }
+  const writer = new Writer(bytes.length)
+  writer.append(bytes.subarray(0, payloadAt))
+  writer.varint(kept.length)
+  for (const field of kept) writer.append(field)
+  return writer.finish()
 }

@@ -12,6 +12,8 @@ import type { ChangeSeal } from './doc-types.ts'
 /** A document's version as stored in a snapshot, by actor index. */
 export interface PastState {
   readonly context: CausalContext
+  /** The dots that have stand-ins. */
+  readonly reserved?: CausalContext | undefined
   /** Checksum of the last change of each actor. */
   readonly checks: readonly number[]
   /** The actors whose last dot is a head: no known change depends on it. */
@@ -52,6 +54,28 @@ export class Past implements PastState {
     return index === undefined ? 0 : this.context.prefix(index)
   }
 
+  get reserved(): CausalContext | undefined {
+    return this.#site.reserved
+  }
+
+  /** Returns the highest counter of an actor on which a change may depend: one that is known, or has a stand-in. */
+  reach(actor: ActorId): number {
+    const index = this.#site.actors.find(actor)
+    return index === undefined ? 0 : Math.max(this.context.prefix(index), this.reserved?.prefix(index) ?? 0)
+  }
+
+  /** Records a stand-in. It follows the change that it stands for, so the heads do not depend on which came first. */
+  reserve(actor: number, last: number): void {
+    this.#site.reserved ??= new CausalContext()
+    this.#site.reserved.advance(actor, last)
+    this.#followReserved(actor)
+  }
+
+  #followReserved(actor: number): void {
+    const last = this.context.prefix(actor)
+    if (this.reserved && last <= this.reserved.prefix(actor)) this.follow(actor, last)
+  }
+
   /** Returns the checksum of an actor's last change, or 0 if there is none. */
   checkOf(actor: ActorId): number {
     const index = this.#site.actors.find(actor)
@@ -70,7 +94,7 @@ export class Past implements PastState {
     if (first !== known + 1 || previous !== check) return false
     for (let i = 0; i < deps.length; i += 1) {
       const { actor, counter } = deps[i] as Head
-      if (this.known(actor) < counter) return false
+      if (this.reach(actor) < counter) return false
     }
     return this.#isTrusted(header)
   }
@@ -93,7 +117,7 @@ export class Past implements PastState {
   /** Returns a missing dependency of a change, or undefined if it has none. */
   need({ actor, first, deps }: ChangeHeader): Head | undefined {
     if (first > this.known(actor) + 1) return { actor, counter: first - 1 }
-    return deps.find((dep) => this.known(dep.actor) < dep.counter)
+    return deps.find((dep) => this.reach(dep.actor) < dep.counter)
   }
 
   /** Whether the last dot of an actor is the only head. */
@@ -115,6 +139,7 @@ export class Past implements PastState {
     this.context.advance(actor, last)
     this.checks[actor] = check
     if (timeMicros > this.timeMicros) this.timeMicros = timeMicros
+    if (this.#site.reserved) this.#followReserved(actor)
   }
 
   /** Removes a dot from the heads. Called for each dependency of a change before the change is added. */
@@ -138,6 +163,7 @@ export class Past implements PastState {
   /** Forgets all changes. */
   clear(): void {
     this.context.clear()
+    this.#site.reserved = undefined
     this.checks.length = 0
     this.followAll()
     this.timeMicros = 0
@@ -152,6 +178,8 @@ export class Past implements PastState {
       this.checks[actor] = other.checks[actor] ?? 0
     }
     this.timeMicros = Math.max(this.timeMicros, other.timeMicros)
+    for (const [actor, last] of awaitedIn(other)) this.reserve(actor, last)
+    for (const actor of news) this.#followReserved(actor)
   }
 
   /** Returns a sorted list of the actors whose last dot is a head, excluding `except`. */
@@ -166,6 +194,15 @@ export class Past implements PastState {
   version(): VersionVector {
     return new VersionVector(this.#site.actors.ids.map((id, actor) => [id, this.context.prefix(actor)]))
   }
+}
+
+/** Returns the actors with stand-ins for changes that have not arrived, each with the last such counter. */
+export function awaitedIn({ context, reserved }: Pick<PastState, 'context' | 'reserved'>): Map<number, number> {
+  const awaited = new Map<number, number>()
+  for (let actor = 0; reserved && actor < reserved.actorCount; actor += 1) {
+    if (reserved.prefix(actor) > context.prefix(actor)) awaited.set(actor, reserved.prefix(actor))
+  }
+  return awaited
 }
 
 type Heads = Pick<PastState, 'heads' | 'context'>

@@ -7,6 +7,7 @@ import { writeUint32 } from '../codec/numbers.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { type Change, checkIncarnation, flagsOf, openChange, writeNote } from './change.ts'
+import { STAND_IN } from './change-layout.ts'
 
 /** What to replace when unsent changes are rewritten. */
 export interface Restamp {
@@ -36,7 +37,7 @@ export function restampChanges(changes: readonly Uint8Array[], restamp: Restamp)
 
 /** Re-encodes a change with a new header. @param previous the checksum of its predecessor, if that has changed. */
 export function rewriteChange(
-  { bytes, header, actors, payloadAt }: Change,
+  { bytes, header, actors, payloadAt }: Omit<Change, 'beginning'>,
   restamp: Restamp,
   previous?: number,
 ): Uint8Array {
@@ -44,7 +45,7 @@ export function rewriteChange(
   if (header.signature) refuse('CORE_PRECONDITION_FAILED', 'cannot rewrite a signed change')
   const writer = new Writer(bytes.length + 64)
   writer.byte(bytes[0] as number)
-  writer.varint(flagsOf(header))
+  writer.varint(flagsOf(header) | (header.standsFor ? STAND_IN : 0))
   writer.string(incarnation)
   writer.varint(actors.length)
   for (const actor of actors) writer.string(actor)
@@ -58,6 +59,7 @@ export function rewriteChange(
     writer.varint(counter)
   }
   writeNote(writer, header)
+  if (header.standsFor) writer.varint(header.standsFor.counter)
   writer.append(bytes.subarray(payloadAt))
   return writer.finish()
 }

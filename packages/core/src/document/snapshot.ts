@@ -1,7 +1,7 @@
 /**
  * A snapshot is the whole document without its history, in canonical form: equal versions have identical bytes.
  *
- *     kind  flags  checksum of the rest  incarnation  actors  per actor: counter, chain check  time  heads  root
+ *     kind  flags  checksum  incarnation  actors  per actor: counter, chain check, [reserved]  time  heads  root
  */
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
@@ -21,8 +21,12 @@ import { blockFormat, KIND_SNAPSHOT, kindIn, readActors, readKind, writeActors }
 import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
+import type { Head } from './change.ts'
 import { type FieldName, readFieldNames } from './change-fields.ts'
-import type { PastState } from './past.ts'
+import { awaitedIn, type PastState } from './past.ts'
+
+/** The flag of a snapshot that has stand-ins for changes which it lacks. */
+const AWAITS = 1
 
 /** Whether bytes are a snapshot, and not a change or bundle. */
 export function isSnapshot(bytes: Uint8Array): boolean {
@@ -44,11 +48,12 @@ export interface Snapshot extends PastState {
 export function encodeSnapshot(root: State, incarnation: string, past: PastState, bytes = 0): Uint8Array {
   const { site } = root[$.place]
   if (site.open) refuse('CORE_PRECONDITION_FAILED', 'cannot snapshot inside doc.change()')
-  const table = actorsOf(root)
+  const awaited = awaitedIn(past)
+  const table = actorsOf(root, awaited)
   const writer = new Writer(1024 + bytes + (bytes >> 3))
   const out = new Encoder(site, table, writer)
   writer.byte(kindIn(site.format, KIND_SNAPSHOT))
-  writer.varint(0)
+  writer.varint(awaited.size > 0 ? AWAITS : 0)
   const checkAt = writer.length
   writeUint32(writer, 0)
   writer.string(incarnation)
@@ -56,6 +61,7 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
   for (const actor of table) {
     writer.varint(past.context.prefix(actor))
     writeUint32(writer, past.checks[actor] ?? 0)
+    if (awaited.size > 0) writer.varint(awaited.get(actor) ?? 0)
   }
   writer.varint(past.timeMicros)
   const heads = table.filter((actor) => past.heads.has(actor))
@@ -71,13 +77,18 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
  * Decodes the root. Returns a function that merges it, and whether unknown types were skipped. Throws `CORE_DECODE_*`.
  * @param lazy whether large parts may be decoded on first use.
  */
-export function readRoot(root: Container, { actors, context, reader }: Snapshot, lazy = false): [Apply, boolean] {
+export function readRoot(
+  root: Container,
+  { actors, context, reserved, reader }: Snapshot,
+  lazy = false,
+): [Apply, boolean] {
   const { site } = root[$.place]
-  const ownLast = site.resuming ? context.prefix(SELF) : site.last
+  const ownLast = site.resuming ? Math.max(context.prefix(SELF), reserved?.prefix(SELF) ?? 0) : site.last
   const input = new Decoder(reader, site, {
     actors,
     context,
     claim: context,
+    reserved,
     ownLast,
     lazy,
     format: blockFormat(reader.bytes),
@@ -94,6 +105,8 @@ interface Preamble {
   /** Last counter of each actor. */
   readonly counters: readonly number[]
   readonly checks: readonly number[]
+  /** The last reserved counter of each actor, or 0. Empty if there are none. */
+  readonly awaited: readonly number[]
   readonly timeMicros: number
   /** The actors whose last dot is a head, as indices into `ids`. */
   readonly heads: readonly number[]
@@ -104,16 +117,19 @@ interface Preamble {
 export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
   if (readKind(reader, 2) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
-  if (reader.varint() !== 0) reader.invalid('unknown flags')
+  const flags = reader.varint()
+  if (flags > AWAITS) reader.invalid('unknown flags')
   const check = readUint32(reader)
   if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged snapshot')
   const incarnation = reader.string(limits.incarnationBytesMax)
   const ids = readActors(reader, known)
   const counters: number[] = []
   const checks: number[] = []
+  const awaited: number[] = []
   for (let i = 0; i < ids.length; i += 1) {
     counters.push(reader.varint(limits.dotCounterMax))
     checks.push(readUint32(reader))
+    if (flags === AWAITS) awaited.push(reader.varint(limits.dotCounterMax))
   }
   const timeMicros = reader.varint()
   const heads: number[] = []
@@ -122,7 +138,7 @@ export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
     if (counters[head] === 0) reader.invalid('value out of range')
     heads.push(head)
   }
-  return { incarnation, ids, counters, checks, timeMicros, heads, reader }
+  return { incarnation, ids, counters, checks, awaited, timeMicros, heads, reader }
 }
 
 /** Reads the snapshot's header. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`, `CORE_TIME_AHEAD`. */
@@ -130,13 +146,22 @@ export function readSnapshot(bytes: Uint8Array, site: Site): Snapshot {
   const read = readPreamble(bytes, site.actors)
   const actors = read.ids.map((id) => site.actors.intern(id))
   const context = new CausalContext()
+  const reserved = read.awaited.length > 0 ? new CausalContext() : undefined
   const checks: number[] = []
   for (const [i, actor] of actors.entries()) {
     context.advance(actor, read.counters[i] as number)
+    reserved?.advance(actor, read.awaited[i] as number)
     checks[actor] = read.checks[i] as number
   }
   const heads = new Set(read.heads.map((head) => actors[head] as number))
-  return { ...read, actors, context, checks, heads, timeMicros: site.believed(read.timeMicros) }
+  return { ...read, actors, context, reserved, checks, heads, timeMicros: site.believed(read.timeMicros) }
+}
+
+/** Returns the last dots of the changes that a snapshot lacks, but has stand-ins for. Throws `CORE_DECODE_*`. */
+export function reservedIn(snapshot: Uint8Array): Head[] {
+  if (snapshot[1] !== AWAITS) return []
+  const { ids, awaited } = readPreamble(snapshot)
+  return ids.map((actor, i) => ({ actor, counter: awaited[i] as number }))
 }
 
 /** Snapshot metadata that can be read without decoding the content. */

@@ -8,7 +8,9 @@ import { formatElementId } from '../kernel/lists/element-id.ts'
 import type { Content as SavedContent } from '../kernel/lists/local-edits.ts'
 import type { Moves } from '../kernel/lists/moves.ts'
 import type { Ordered } from '../kernel/lists/ordered.ts'
+import { piecesOf } from '../kernel/lists/pieces.ts'
 import * as $ from '../kernel/members.ts'
+import { isAwaited } from '../kernel/seen.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { added, NOTHING_YET } from '../lists.ts'
@@ -20,6 +22,7 @@ import {
   clip,
   deletedOnce,
   ERASED,
+  endOf,
   hides,
   isErased,
   joinRuns,
@@ -27,6 +30,7 @@ import {
   type Range,
   secondsOf,
 } from './marks.ts'
+import { type Arrival, arrivalsIn, isPlaceholder, type Side } from './placeholders.ts'
 import { fromRows, markedRuns, toRows } from './state-rows.ts'
 
 /** A list or a text. Only lists have moves. */
@@ -81,10 +85,47 @@ export class Deletions {
     return mark !== undefined && !isErased(mark)
   }
 
+  /** Returns what a purge may take. Placeholders are not among it, because their content may still arrive. */
   hidden(): MarkedRun[] {
+    const { site } = this.#host[$.place]
     return this.#table()
       .all()
-      .filter(({ mark }) => hides(mark) && !isErased(mark))
+      .filter(
+        (run) => hides(run.mark) && !isErased(run.mark) && !(isPlaceholder(run) && isAwaited(site, endOf(run) - 1)),
+      )
+  }
+
+  /** Marks those ids of a stand-in's row as placeholders that the host is about to add. */
+  reserve({ first, count }: Range): void {
+    const actor = dotActor(first)
+    const mark = deletedOnce(actor)
+    piecesOf(this.#host[$.sequence], { actor, counter: dotCounter(first), count }, (known, from, to) => {
+      if (!known) this.#table().set({ first: first + from, count: to - from, mark, content: undefined })
+    })
+  }
+
+  /** Returns the ids that are placeholders either here or in a received state, and elements in the other. */
+  arrivals(there: Side, content: Side['content']): Arrival[] {
+    const { context, reserved } = this.#host[$.place].site
+    if (!reserved && !there.reserved) return []
+    const here = { order: this.#order(), marks: this.#table(), context, reserved, content }
+    return [...arrivalsIn(here, there), ...arrivalsIn(there, here)]
+  }
+
+  /** Turns placeholders into elements. Those that somebody has deleted meanwhile stay hidden. */
+  reveal({ first, count, content }: Arrival): void {
+    for (const run of this.#table().pieces({ first, count })) {
+      if (run.mark === undefined || !isPlaceholder(run)) continue
+      const counts = new Map(run.mark.counts)
+      counts.delete(dotActor(first))
+      if (counts.size > 0) {
+        this.#set({ ...run, mark: { ...run.mark, counts } })
+        this.show(run)
+      } else if (content !== undefined) {
+        this.#table().delete(run)
+        if (this.#showAll(run, content.slice(run.first - first))) this.#host[$.copiesChanged]()
+      }
+    }
   }
 
   /** Records a local deletion of ids that the host is hiding. @param kept the item of a record. */
@@ -227,10 +268,10 @@ export class Deletions {
    * Merges the marks of a state. The host then hides all that either side hides, so pass the returned runs to `show`
    * after that.
    */
-  joinState(order: Order, runs: readonly MarkedRun[], input: Decoder): Range[] {
-    const marks = new MarkTable()
-    for (const run of runs) marks.add(run)
-    const purgedHere = runs.flatMap((run) => (isErased(run.mark) ? [] : purgedIn(this.#order(), this.#table(), run)))
+  joinState(order: Order, marks: MarkTable, input: Decoder): Range[] {
+    const purgedHere = marks
+      .all()
+      .flatMap((run) => (isErased(run.mark) ? [] : purgedIn(this.#order(), this.#table(), run)))
     for (const range of this.#table()
       .all()
       .flatMap((run) => purgedIn(order, marks, run)))
@@ -248,17 +289,20 @@ export class Deletions {
   /** Shows the ids in a range whose deletions are all cancelled. */
   show(range: Range): void {
     if (!this.#hasRestored) return
-    const order = this.#order()
-    const { length } = order.sequence
-    for (const run of this.#table().pieces(range)) {
-      if (run.mark === undefined || hides(run.mark)) continue
-      for (const elements of elementsIn(order, run).filter(({ isShown }) => !isShown)) {
-        const index = showElements(order, elements)
-        this.#host[$.insertContent](index, run.content as Content, elements.first - run.first, elements.count)
-      }
-    }
+    const shown = this.#table()
+      .pieces(range)
+      .filter((run) => run.mark && !hides(run.mark) && this.#showAll(run, run.content as Content))
     // Formats that are anchored to these ids must be placed again.
-    if (order.sequence.length > length) this.#host[$.copiesChanged]()
+    if (shown.length > 0) this.#host[$.copiesChanged]()
+  }
+
+  /** Returns whether any id of the range was hidden. */
+  #showAll(range: Range, content: Content): boolean {
+    const order = this.#order()
+    const hidden = elementsIn(order, range).filter(({ isShown }) => !isShown)
+    for (const elements of hidden)
+      this.#host[$.insertContent](showElements(order, elements), content, elements.first - range.first, elements.count)
+    return hidden.length > 0
   }
 
   writePending(out: Encoder): void {

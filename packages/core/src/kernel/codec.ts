@@ -83,6 +83,8 @@ export interface Frame {
   readonly context?: CausalContext | undefined
   /** The dots that the block's header declares. All content in the block must use one of them. */
   readonly claim: Claim
+  /** The further dots that a stand-in or snapshot may have as placeholders in its sequences. @internal */
+  readonly reserved?: CausalContext | undefined
   /** The default timestamp for writes that do not have their own. */
   readonly time?: number
   /** The author, if the block is a change. */
@@ -102,6 +104,10 @@ export class Decoder<S extends Site = Site> implements Frame {
   declare actors: readonly number[]
   declare readonly context: CausalContext | undefined
   declare readonly claim: Claim
+  /** @internal */
+  declare reserved: CausalContext | undefined
+  /** Called with the ids that a change needs in each sequence. @internal */
+  declare needs?: (sequence: object, id: number) => void
   declare time: number
   declare author: number | undefined
   declare ownLast: number
@@ -135,6 +141,7 @@ export class Decoder<S extends Site = Site> implements Frame {
     this.actors = frame.actors
     this.context = frame.context
     this.claim = frame.claim
+    this.reserved = frame.reserved
     this.time = frame.time ?? 0
     this.author = frame.author
     this.ownLast = frame.ownLast

@@ -35,10 +35,11 @@ export interface StandaloneCodec {
   join(value: Encodable, encoded: Uint8Array): void
 }
 
-/** Returns the indices of the actors that the state refers to, sorted by actor id. */
-export function actorsOf(container: State): number[] {
+/** Returns the indices of the actors that the state refers to, and of `further` ones, sorted by actor id. */
+export function actorsOf(container: State, further?: { has(actor: number): boolean }): number[] {
   const { actors } = container[$.place].site
   const table: number[] = []
-  for (let actor = 0; actor < actors.ids.length; actor += 1) if (container[$.refersTo](actor)) table.push(actor)
+  for (let actor = 0; actor < actors.ids.length; actor += 1)
+    if (further?.has(actor) || container[$.refersTo](actor)) table.push(actor)
   return table.length > 1 ? table.sort(actors.compare) : table
 }

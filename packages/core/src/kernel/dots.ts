@@ -49,7 +49,9 @@ export function checkMentioned(input: Decoder, actor: number, counter: number): 
   if (actor === SELF && counter > input.ownLast) reusedActor()
   input.strangers?.delete(actor)
   if (!input.isDue || counter <= (input.site.context?.prefix(actor) ?? 0)) return
-  if (!input.claim.has(packDot(actor, counter)) && !input.site.isDerived(actor)) input.reader.invalid('unknown id')
+  const dot = packDot(actor, counter)
+  if (input.claim.has(dot) || input.site.isDerived(actor)) return
+  if (!input.site.reserved?.has(dot) && !input.reserved?.has(dot)) input.reader.invalid('unknown id')
 }
 
 /** Reads dots and requires strictly ascending order, which rules out duplicates. */

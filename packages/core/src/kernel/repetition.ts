@@ -110,25 +110,6 @@ export interface Typing {
   repeat(was: Target, is: Target, to: Target, ids: IdMap): boolean
 }
 
-/** An edit of a struct that may be a rich text. */
-export interface StructEdit {
-  readonly was: Target
-  readonly is: Target
-  readonly to: Target
-  readonly ids: IdMap
-  readonly typing: Typing | undefined
-}
-
-/** Decides which parts of an edit are skipped, and supplies what others need. */
-export interface Guard {
-  /** Whether to skip the edit of a container. */
-  refuses(was: Target, is: Target, to: Target, ids: IdMap, typing: Typing | undefined): boolean
-  /** Calls `repeat`, which edits the fields of a struct. May edit the target before and after. */
-  aroundFields(edit: StructEdit, repeat: () => void): void
-  /** Whether to skip the edit of one key of a map. */
-  refusesKey(was: Target | undefined, is: Target, to: Target, key: string, ids: IdMap): boolean
-}
-
 /** What an edit wrote, whether or not that changed a value. */
 export interface Writes {
   /** Whether the edit wrote a register, key or set element in the container. */
@@ -148,7 +129,8 @@ export interface Repetition {
   readonly merging?: Merging | undefined
   readonly rename?: ((text: string) => string) | undefined
   readonly anchoring: Anchoring | undefined
-  readonly guard: Guard | undefined
+  /** Whether to skip the edit of one key of a map. */
+  readonly skipsKey?: ((is: Target, key: string) => boolean) | undefined
   readonly writes: Writes | undefined
   readonly ids: Elements
   /** Whether the edit changed or wrote a value. */

@@ -21,3 +21,8 @@ export function sees(site: Site, dot: number): boolean {
 export function knows({ context }: Site, dot: number): boolean {
   return context?.has(dot) === true
 }
+
+/** Whether a dot belongs to a change that has not arrived, but has a stand-in. */
+export function isAwaited({ context, reserved }: Site, dot: number): boolean {
+  return reserved?.has(dot) === true && !context?.has(dot)
+}

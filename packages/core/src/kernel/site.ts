@@ -30,6 +30,8 @@ export class Site {
    * progress until `settle` is called.
    */
   declare context: CausalContext | undefined
+  /** The dots for which a document has stand-ins, known or not. Undefined if it has none. @internal */
+  declare reserved: CausalContext | undefined
   /**
    * Actors that the state may refer to although none of their dots is known, as when a removal or transfer arrives
    * before their writes. The encoded actor table must include them.
@@ -93,6 +95,7 @@ export class Site {
 
   constructor(actor: Actor, standalone: boolean, context?: CausalContext) {
     this.context = context
+    this.reserved = undefined
     this.clock = actor.clock
     this.actors.intern(actor.id)
     this.standalone = standalone

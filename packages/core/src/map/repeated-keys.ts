@@ -27,7 +27,7 @@ function repeatKey(edit: Repetition, maps: Maps, key: string): void {
   // A key may hold values of several types. The most recently written one is visible.
   const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
   if (hasShown && !edit.isEdited(former, value)) return
-  if (edit.guard?.refusesKey(was, is, to, key, edit.ids)) {
+  if (edit.skipsKey?.(is, key)) {
     edit.skip()
     return
   }

@@ -8,15 +8,7 @@ import type { SchemaDoc } from '../document/doc.ts'
 import type { ChangeOptions } from '../document/doc-types.ts'
 import type { Anchoring } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import {
-  type Guard,
-  isSame,
-  type Merging,
-  type Repetition,
-  type Target,
-  type Typing,
-  type Writes,
-} from '../kernel/repetition.ts'
+import { isSame, type Merging, type Repetition, type Target, type Typing, type Writes } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 import { RepeatedElements } from './elements.ts'
 
@@ -41,8 +33,7 @@ export interface RepeatOptions {
   /** Hooks that reattach formatting to recreated characters. Needed if the schema contains rich text. */
   readonly anchoring?: Anchoring | undefined
   readonly merging?: Merging
-  /** Selects further parts of edits to skip. */
-  readonly guard?: Guard
+  readonly skipsKey?: Repetition['skipsKey']
   /** Translates the generated ids in a string, if the target has the same content under other ids. */
   readonly rename?: Repetition['rename']
 }
@@ -57,7 +48,7 @@ export class RepeatedEdits {
   /** Relates the ids of elements to those of their copies. @internal */
   readonly ids: RepeatedElements
 
-  constructor({ isDiscarding = false, anchoring, merging, guard, rename }: RepeatOptions = {}) {
+  constructor({ isDiscarding = false, anchoring, merging, skipsKey, rename }: RepeatOptions = {}) {
     const skip = (): void => {
       this.isComplete = false
       this.isDependent = true
@@ -68,7 +59,7 @@ export class RepeatedEdits {
       writes: undefined,
       ids: this.ids,
       anchoring,
-      guard,
+      skipsKey,
       isDiscarding,
       merging,
       rename,
@@ -117,8 +108,7 @@ export class RepeatedEdits {
     if (tag === tags.text && was && to && this.#typing?.repeat(was, is, to, this.ids)) return
     if (to === undefined) {
       if (!isSame(was, is)) edit.skip()
-    } else if (was && edit.guard?.refuses(was, is, to, this.ids, this.#typing)) edit.skip()
-    else if (tag === tags.text) this.ids.repeatText(was, is, to)
+    } else if (tag === tags.text) this.ids.repeatText(was, is, to)
     else if (tag === tags.struct) this.#fields(was, is, to)
     // A container with children compares each of them.
     else if ($.find in Object(is) || (edit.isEdited(was, is) && !edit.reverts(is, to)))
@@ -130,11 +120,6 @@ export class RepeatedEdits {
       (was && this.#typing?.fieldsOf?.(was, is)) ??
       Object.keys({ ...(was?.toJSON() as object), ...(is.toJSON() as object) })
     // In a rich text, `text` must be written before `formats`, which refers to its characters.
-    const repeat = (): void => {
-      for (const name of names.sort().reverse()) this.#field(was, is, to, name)
-    }
-    const { guard } = this.#edit
-    if (was && guard) guard.aroundFields({ was, is, to, ids: this.ids, typing: this.#typing }, repeat)
-    else repeat()
+    for (const name of names.sort().reverse()) this.#field(was, is, to, name)
   }
 }

@@ -48,7 +48,7 @@ function fieldsOf(...versions: Target[]): string[] {
 }
 
 /** A text that undo has copied has other ids in the target. Only the full comparison pairs them. */
-export function isCopy(was: Target, to: Target, ids: IdMap): boolean {
+function isCopy(was: Target, to: Target, ids: IdMap): boolean {
   return was.length > 0 && was.length === to.length && ids.indexIn(to, was.idAt(0)) === undefined && isSame(was, to)
 }
 
@@ -87,14 +87,14 @@ export function idsOf(text: Target, from: number, end: number): string[] {
 }
 
 /** Like `ids.indexIn`, which catches an error for each unknown id and so is too slow for a long lost text. */
-export function indexInText(to: Target, id: string, ids: IdMap): number | undefined {
+function indexInText(to: Target, id: string, ids: IdMap): number | undefined {
   const unit = findElementId(to[$.place].site, id)
   const isKnown = unit !== undefined && (to as unknown as Text).units.sequence.has(dotActor(unit), dotCounter(unit))
   return isKnown || ids.isWritten(id) ? ids.indexIn(to, id) : undefined
 }
 
 /** Returns the id in `to` of the nearest character before `position` that both texts show. */
-export function predecessor(is: Target, to: Target, position: number, ids: IdMap): string | undefined {
+function predecessor(is: Target, to: Target, position: number, ids: IdMap): string | undefined {
   for (let at = position - 1; at >= 0; at -= 1) {
     const index = indexInText(to, is.idAt(at), ids)
     if (index !== undefined) return to.idAt(index)

@@ -44,7 +44,9 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   }
   // Text at the start of a line forms a separate block only if the deletion specifies a container.
   const isFirstDeleted = start === 0 && formats.some(deletesFirst)
-  const takesText = start === 0 && !isFirstDeleted && !headAt(-1, formats).inside
+  const first = start === 0 && !isFirstDeleted && cuts.has(0) ? headAt(-1, formats) : undefined
+  // Another type of block may be one that cannot hold text.
+  const takesText = first?.type === PARAGRAPH && !first.inside
   if (typeof cuts.get(start)?.value !== 'string' || takesText) cuts.delete(start)
   const borders = [start, ...[...cuts.keys()].sort((a, b) => a - b), end]
   const blocks = borders.slice(0, -1).map((from, i) => {

@@ -5,7 +5,6 @@ import { actorId, defineSchema, HybridClock, orMap, type Patch, replicaId, Schem
 import { type PlainValues, plainMap, wholeParts } from '../../src/internal.ts'
 import type { Spec } from '../../src/kernel/spec.ts'
 import { concurrentTools } from '../../src/repeat/concurrent.ts'
-import { sameMeaning } from '../../src/repeat/guard.ts'
 import { RepeatedSeries } from '../../src/repeat/series.ts'
 import { RepeatedEdits } from '../../src/repeat.ts'
 import { keepFormat1 } from '../migrations/format-1.ts'
@@ -53,7 +52,7 @@ function repeatedWithoutFirst(
   const load = (name = 'past') => start(spec, name).resume(base)
   const [doc, target] = [load('author'), load('target')]
   const [first, second] = [doc.change(edit), doc.change(edit)]
-  const again = new RepeatedEdits({ guard: sameMeaning })
+  const again = new RepeatedEdits()
   const series = new RepeatedSeries({ load, tools: concurrentTools(doc), again, target })
   if (first) series.pass(first)
   if (second) series.repeat({ bytes: second })

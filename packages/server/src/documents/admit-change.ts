@@ -18,7 +18,7 @@ import {
   replicaOf,
   specOf,
 } from '@joinery/core'
-import { closureBy, isOutdated } from '@joinery/core/internal'
+import { closureBy, isOutdated, isReadyFor } from '@joinery/core/internal'
 import { type Principal, ROOT_FIELD, SessionRefusal, type Submission } from '@joinery/sync'
 import { denial, isUnlimited, writeDenial } from '../permissions/permission.ts'
 import { type Rights, roleToRecover } from '../permissions/rights.ts'
@@ -107,11 +107,11 @@ export function admit(
 }
 
 /** Checks a new change, as far as possible without applying it. Throws `SessionRefusal`. */
-function checkNew(doc: Doc, change: Change, rules: ChangeRules): void {
+function checkNew(doc: Doc, change: ChangeRecord, rules: ChangeRules): void {
   if (rules.denied !== undefined) throw rules.denied
   checkPermission(change, rules)
   if (rules.full !== undefined) throw rules.full
-  checkDependencies(doc, change.header)
+  checkDependencies(doc, change)
   checkTime(doc, change.header, rules)
   checkFields(doc, change, rules)
   // This comes last, so that a page which has converted the change learns of any other reason.
@@ -148,9 +148,8 @@ function isForked(doc: Doc, { header: { actor, first, length }, check }: ChangeR
 }
 
 /** Rejects a change with missing dependencies. Clients send changes in order, so the server never buffers any. */
-function checkDependencies(doc: Pick<Doc, 'known'>, header: ChangeHeader): void {
-  const gap = header.first > doc.known(header.actor) + 1
-  if (gap || header.deps.some(({ actor, counter }) => doc.known(actor) < counter)) {
+function checkDependencies(doc: Doc, change: ChangeRecord): void {
+  if (!isReadyFor(doc, change)) {
     throw new SessionRefusal('missing_dependencies', 'the change depends on other changes that were not sent')
   }
 }

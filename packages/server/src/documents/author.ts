@@ -20,7 +20,10 @@ import { hasRivalMigration } from './lost-migrations.ts'
  * sent under another client's actor cannot cause a `forked` refusal. Anyone may send seeds and migrations.
  */
 export function checkAuthor(change: Change, { node, subject }: Principal, arrivals: Arrivals): void {
-  const { actor } = change.header
+  const { actor, standsFor } = change.header
+  // Only the changes of clients are provisional.
+  if (standsFor && (isReservedActor(standsFor.actor) || arrivals.ownerOf(standsFor.actor) === SERVER))
+    refuse('a change can stand in only for that of a client')
   if (isReservedActor(actor)) {
     if (!isSeed(change) && !isMigration(change)) refuse('this actor id is reserved for seeds and migrations')
     return

@@ -1,5 +1,6 @@
 /** Rebuilds as much of a document as possible from its intact records. */
-import { type ActorId, type ChangeHeader, Doc, isSnapshot, openChange } from '@joinery/core'
+import { type ActorId, type ChangeHeader, Doc, isSnapshot, openChange, readChangeRecord } from '@joinery/core'
+import { isReadyFor } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
 import type { LogEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
@@ -83,8 +84,7 @@ export function applyReady(doc: Doc, log: readonly LogEntry[], onApplied: (entry
 }
 
 function applyIfReady(doc: Doc, { change }: LogEntry): boolean {
-  const needs = isSnapshot(change) ? [] : dependenciesOf(openChange(change).header)
-  const isReady = needs.every(([actor, counter]) => doc.known(actor) >= counter)
+  const isReady = isSnapshot(change) || isReadyFor(doc, readChangeRecord(change))
   if (isReady) doc.apply(change)
   return isReady
 }

@@ -13,6 +13,7 @@ import {
   SchemaDoc,
   type Seed,
 } from '@joinery/core'
+import { standIns } from '@joinery/core/internal/stand-ins'
 import { newActor } from '@joinery/core/system'
 import type { ServerFrame } from '@joinery/sync'
 import { protocolVersion } from '@joinery/sync'
@@ -94,6 +95,15 @@ test('nothing else is written under the name of a seed, also not by its own node
       expect(await sendTo(raw, i + 2, [change])).toMatch('reserved for seeds')
     }
   }
+})
+
+test('no change stands in for a seed, which would reserve its dots', async () => {
+  const raw = await follow(await startPeople(), 'anna', 'anna')
+  const lost = seed.change('here')
+  const doc = SchemaDoc.load(lost, { schema, actor: newActor('anna') })
+  const edit = doc.change((root) => root.columns.push('Mine')) as Uint8Array
+  const unsaved = [lost, edit].map((bytes) => ({ bytes, isLost: bytes === lost }))
+  expect(await sendTo(raw, 1, standIns(doc, unsaved, newActor('anna').id).flat())).toMatch('only for that of a client')
 })
 
 test('who may not write sends no seed either, but may repeat one that is there', async () => {

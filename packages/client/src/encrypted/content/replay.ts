@@ -1,6 +1,13 @@
 /** Puts the parts of a document into causal order. It reads only headers and version vectors. */
-import { type ActorId, type ChangeHeader, type ChangeRecord, VersionVector } from '@joinery/core'
-import { pushTo } from '@joinery/core/internal'
+import {
+  type ActorId,
+  type ChangeHeader,
+  type ChangeRecord,
+  type Dot,
+  type FieldSpecs,
+  VersionVector,
+} from '@joinery/core'
+import { type BareDoc, pushTo, reachOf, reservedIn } from '@joinery/core/internal'
 import type { Part, Snapshot } from './parts.ts'
 
 /** Returns the last counter of an actor. */
@@ -43,31 +50,39 @@ export function weightOf({ version }: Pick<Snapshot, 'version'>): number {
 }
 
 /**
- * Returns the steps that lead on from the version `from`, but not beyond `upTo`. A snapshot is used only if the changes
- * and smaller snapshots do not reach it, so a wrong one has no effect while the history that it replaces exists.
+ * Returns the steps that lead on from the document `from`, but not beyond `upTo`. A snapshot is used only if the
+ * changes and smaller snapshots do not reach it, so a wrong one has no effect while the history that it replaces
+ * exists. Stand-ins take the place of a dependency only if neither has it.
  */
-export function replay(parts: readonly Part[], { from, upTo }: { from?: Known; upTo?: VersionVector } = {}): Replay {
+export function replay<S extends FieldSpecs>(
+  parts: readonly Part[],
+  { from, upTo }: { from?: BareDoc<S>; upTo?: VersionVector } = {},
+): Replay {
   const reached = new Map<ActorId, number>()
-  const known: Known = (actor) => reached.get(actor) ?? from?.(actor) ?? 0
+  const known: Known = (actor) => reached.get(actor) ?? from?.known(actor) ?? 0
+  const reserved = new Map<ActorId, number>()
+  const reserve = ({ actor, counter }: Dot) => reserved.set(actor, Math.max(counter, reserved.get(actor) ?? 0))
+  const reach: Known = (actor) => Math.max(known(actor), reserved.get(actor) ?? 0, from ? reachOf(from, actor) : 0)
   const limit: Known = (actor) => upTo?.get(actor) ?? Infinity
   const queues = queuesOf(parts)
   const steps: Step[] = []
 
-  function advance(actor: ActorId, queue: Queued[]): void {
+  function advance(actor: ActorId, queue: Queued[], met: Known): void {
     for (let next = queue.at(-1); next !== undefined; queue.pop(), next = queue.at(-1)) {
       const { header } = next
       if (lastOf(header) <= known(actor)) continue
-      const isBlocked = header.first > known(actor) + 1 || header.deps.some((dep) => known(dep.actor) < dep.counter)
+      const isBlocked = header.first > known(actor) + 1 || header.deps.some((dep) => met(dep.actor) < dep.counter)
       if (isBlocked || lastOf(header) > limit(actor)) return
       steps.push(next)
       reached.set(actor, lastOf(header))
+      if (header.standsFor) reserve(header.standsFor)
     }
     queues.delete(actor)
   }
-  function advanceAll(): void {
+  function advanceAll(met = known): void {
     for (let count = -1; count < steps.length;) {
       count = steps.length
-      for (const [actor, queue] of queues) advance(actor, queue)
+      for (const [actor, queue] of queues) advance(actor, queue, met)
     }
   }
 
@@ -76,8 +91,10 @@ export function replay(parts: readonly Part[], { from, upTo }: { from?: Known; u
     if (includes(known, part.version) || !includes(limit, part.version)) continue
     steps.push({ bytes: part.bytes, part })
     for (const [actor, last] of part.version.entries()) reached.set(actor, Math.max(known(actor), last))
+    for (const dot of reservedIn(part.bytes)) reserve(dot)
     advanceAll()
   }
+  advanceAll(reach)
   return { steps, known }
 }
 

@@ -15,6 +15,7 @@ import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import { isOffline } from '../request-failures.ts'
 import type { EncryptionState } from '../types.ts'
+import { hasProvisional } from '../unconfirmed/additions.ts'
 import { Unconfirmed } from '../unconfirmed/unconfirmed.ts'
 import { until } from '../waiting.ts'
 import { Compactor, type LoadPruner } from './compactor.ts'
@@ -228,7 +229,7 @@ export class Bridge<S extends FieldSpecs> {
     this.repair()
     this.outbox.flush()
     if (!this.refusals.hasWithdrawn) this.compactor.step()
-    if (this.unconfirmed?.exists) this.compactSoon()
+    if (hasProvisional(this.carrier)) this.compactSoon()
   }
 
   /** Purges expired content, and replaces the history that still has it. */

@@ -6,6 +6,7 @@ import type { Opened } from '../content/inspect.ts'
 import type { Part, Snapshot } from '../content/parts.ts'
 import { includes, replay } from '../content/replay.ts'
 import type { Keyring } from '../identity/keyring.ts'
+import { hasProvisional } from '../unconfirmed/additions.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
 import type { DocSettings, Plaintext } from './plaintext.ts'
@@ -34,7 +35,6 @@ export interface CompactorParts<S extends FieldSpecs> {
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
   readonly repairer: { readonly isDue: boolean }
-  readonly unconfirmed: { readonly exists: boolean } | undefined
   inBackground(task: Promise<unknown>): void
   compactSoon(): void
 }
@@ -71,12 +71,13 @@ export class Compactor<S extends FieldSpecs> {
 
   /** Takes the most urgent step, if any. The inbox must be up to date, and the outbox empty. */
   step(): void {
-    const { inbox, outbox, plaintext } = this.#parts
-    if (plaintext.isBlank) return
+    const { carrier, inbox, outbox, plaintext } = this.#parts
+    // A snapshot or pack would keep the content of a provisional change, even if that is refused.
+    if (plaintext.isBlank || hasProvisional(carrier)) return
     const waiting = new Set(plaintext.waiting)
     const all = inbox.accepted.filter(({ part }) => !plaintext.failures.has(part) && !waiting.has(part))
     const current = all.filter(({ sender }) => sender.epoch === outbox.sealer?.epoch)
-    if (!this.#complete(all, current) && !this.#keepsEnvelopes) this.#pruner?.step(all, current)
+    if (!this.#complete(all, current)) this.#pruner?.step(all, current)
   }
 
   /** Returns a snapshot of the document, or undefined if it has types that this application does not know. */
@@ -101,11 +102,6 @@ export class Compactor<S extends FieldSpecs> {
     }
   }
 
-  /** The envelopes behind a provisional change must stay, because their edits may have to be repeated. */
-  get #keepsEnvelopes(): boolean {
-    return this.#parts.unconfirmed?.exists === true
-  }
-
   get mayDropHistory(): boolean {
     return !this.hasFoundFault && !this.#parts.repairer.isDue
   }
@@ -125,7 +121,7 @@ export class Compactor<S extends FieldSpecs> {
     // Earlier snapshots of this device that loading does not need were never checked, and can go.
     const needed = new Set(replay(partsOf(all)).steps.map(({ part }) => part))
     const isObsolete = ({ part }: Opened<Snapshot>): boolean => part.device === this.device && !needed.has(part)
-    this.#parts.outbox.write(snapshot, this.#keepsEnvelopes ? [] : all.filter(isSnapshot).filter(isObsolete))
+    this.#parts.outbox.write(snapshot, all.filter(isSnapshot).filter(isObsolete))
     return true
   }
 

@@ -10,6 +10,7 @@ import {
   restampChanges,
 } from '@joinery/core'
 import {
+  type BareDoc,
   closingReplica,
   closureBy,
   hasMigration,
@@ -32,13 +33,14 @@ import { addedBy } from '../unconfirmed/additions.ts'
 import type { Bridge } from './bridge.ts'
 import { sealPart, stamp } from './outbox.ts'
 
+/** @param doc the document from which the migration was computed. */
 export async function carrierMigration<S extends FieldSpecs>(
   bridge: Bridge<S>,
   migration: Uint8Array,
+  doc: BareDoc<S>,
   isHeld?: true,
 ): Promise<Uint8Array> {
   const { carrier, outbox, plaintext, unconfirmed } = bridge
-  const { doc } = plaintext
   const stored = isHeld && storedParts(await unsentOf(carrier))
   if (!stored) {
     if (carrier.pending > 0) await carrier.saved()

@@ -112,24 +112,23 @@ export class Outbox {
     this.#put(this.#options.carrier().doc, part, replaced, sealer)
   }
 
-  /** Stops counting the carrier's last `count` changes, which are being taken out of it. */
-  forget(count: number): void {
-    const dropped = this.#written.splice(Math.max(0, this.#written.length - count))
-    const first = dropped.find(({ firstEdit }) => firstEdit)?.firstEdit
-    const lastKept = this.#written.findLast(({ firstEdit }) => firstEdit)?.firstEdit ?? 0
-    if (first) this.#edits = Math.max(lastKept, first - 1)
-    this.#place = undefined
+  /** Seals changes that are no edits into another document than the carrier's, and returns its new changes. */
+  writeInto(doc: CarrierDoc, records: readonly ChangeRecord[]): Uint8Array[] {
+    const { length } = this.#written
+    const changes = this.#put(doc, { kind: 'changes', records }, [], this.#requireSealer())
+    // They are counted once the carrier has them.
+    this.#written.length = length
+    return changes
   }
 
-  /** Seals changes into a document that is about to replace the carrier's, and returns its new changes. */
-  writeInto(doc: CarrierDoc, all: readonly ChangeRecord[]): Uint8Array[] {
-    const hasMessage = (i: number): boolean => all[i]?.header.message !== undefined
-    const starts = [...all.keys()].filter((i) => i === 0 || hasMessage(i) || hasMessage(i - 1))
-    return starts.flatMap((start, i) => {
-      const records = all.slice(start, starts[i + 1])
-      for (const record of records) this.#count(record, record === records[0])
-      return this.#put(doc, { kind: 'changes', records }, [], this.#requireSealer())
-    })
+  /** Called when `count` changes without edits have been put among the carrier's pending ones. */
+  noteInserted(count: number): void {
+    const at = Math.max(0, this.#written.length + count - this.#options.carrier().pending)
+    this.#written = [
+      ...this.#written.slice(0, at),
+      ...Array.from({ length: count }, () => ({})),
+      ...this.#written.slice(at),
+    ]
   }
 
   #put(doc: CarrierDoc, part: Part, replaced: readonly { readonly id: string }[], sealer: Sealer): Uint8Array[] {

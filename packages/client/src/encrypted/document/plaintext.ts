@@ -108,7 +108,7 @@ export class Plaintext<S extends FieldSpecs> {
 
   /** Returns false if a part has failed, which makes the remaining steps obsolete. */
   #applyAll(parts: readonly Part[]): boolean {
-    for (const { bytes, part } of replay(parts, { from: this.known }).steps) {
+    for (const { bytes, part } of replay(parts, { from: this.doc }).steps) {
       try {
         this.#source = part
         this.doc.apply(bytes)

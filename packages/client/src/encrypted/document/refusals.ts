@@ -200,7 +200,7 @@ export class Refusals<S extends FieldSpecs> {
     const doc = loadDoc(options, base.steps)
     const patches: (readonly Patch[])[] = []
     doc.subscribe((event) => patches.push(event.patches))
-    for (const { bytes } of replay([{ kind: 'changes', records }], { from: base.known }).steps) doc.apply(bytes)
+    for (const { bytes } of replay([{ kind: 'changes', records }], { from: doc }).steps) doc.apply(bytes)
     const change = encodeBundle(records.map(({ bytes }) => bytes)).toBase64()
     return { id, code, message, madeAtMs, patches: patches.flat(), change }
   }

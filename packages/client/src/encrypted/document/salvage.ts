@@ -11,6 +11,7 @@ import { includes, replay, versionBefore } from '../content/replay.ts'
 import type { LogNode } from '../keys/key-log.ts'
 import { Membership } from '../keys/membership.ts'
 import type { EncryptionState } from '../types.ts'
+import { hasProvisional } from '../unconfirmed/additions.ts'
 import type { Compactor } from './compactor.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
@@ -32,6 +33,8 @@ export class Salvage<S extends FieldSpecs> {
   /** The carrier as the device had stored it. The server may change it before the first pass. */
   #stored: { readonly entries: ReadonlySet<string>; readonly texts: readonly string[] } | undefined
   #head: LogNode | undefined
+  /** Set while a snapshot has to wait, because it would keep the content of provisional changes. */
+  #isDue = false
 
   constructor(bridge: SalvageParts<S>) {
     this.#bridge = bridge
@@ -51,6 +54,7 @@ export class Salvage<S extends FieldSpecs> {
     this.#stored = undefined
     if (stored)
       this.#head = membership?.chain.findLast(({ entry, hash }) => stored.entries.has(`${entry.previous}.${hash}`))
+    if (this.#isDue && state === 'ready') this.#sign()
     if (state !== 'ready' || !membership || membership.head === this.#head) return
     const before = this.#head
     this.#head = membership.head
@@ -71,8 +75,9 @@ export class Salvage<S extends FieldSpecs> {
   /** Writes a snapshot if the valid envelopes no longer hold the document. A reload would lose the rest. */
   #sign(): void {
     const { carrier, compactor, inbox, membership, outbox, plaintext, isClosed } = this.#bridge
+    this.#isDue = hasProvisional(carrier)
     const isWriter = (membership?.self?.role ?? 'reader') !== 'reader' && (!carrier.access || mayWrite(carrier.access))
-    if (!isWriter || isClosed || outbox.isHeld || plaintext.isBlank) return
+    if (this.#isDue || !isWriter || isClosed || outbox.isHeld || plaintext.isBlank) return
     const { known } = replay(inbox.accepted.map(({ part }) => part))
     if (includes(known, versionBefore(plaintext.doc.version(), outbox.unsealed))) return
     outbox.flush()

@@ -2,6 +2,7 @@
 import { type ChangeRecord, readChangeRecord, type SchemaDoc } from '@joinery/core'
 import { type MapWrites, mapWritesIn } from '@joinery/core/internal'
 import type { LocalChange } from '../../local/pending-changes.ts'
+import type { DocReplica } from '../../local/storage-provider.ts'
 import {
   type Carrier,
   type CarrierFields,
@@ -55,14 +56,9 @@ export function addsOnlyEdits({ root, actor }: CarrierDoc, change: ChangeRecord)
   return fields.every((field) => isAddition(root, field)) && piecesIn(fields).every(isNewEdit)
 }
 
-/** Returns those of the changes that would remove an envelope from the carrier, if applied in order. */
-export function removalsAmong({ root, actor }: CarrierDoc, changes: readonly LocalChange[]): LocalChange[] {
-  const present = new Set(root[ENVELOPES].keys())
-  return changes.filter(({ bytes }) => {
-    const keys = mapWritesIn(readChangeRecord(bytes), actor).flatMap(({ removed }) => removed)
-    return keys.filter((key) => present.delete(key)).length > 0
-  })
-}
+/** A carrier has no seed, so all its other pending changes count. */
+export const hasProvisional = ({ state, pending }: DocReplica<CarrierFields>): boolean =>
+  state !== undefined && state.pending.length > pending
 
 /** Returns the ids of the envelopes of which the changes add a piece. */
 export function addedBy(doc: CarrierDoc, changes: Changes): string[] {

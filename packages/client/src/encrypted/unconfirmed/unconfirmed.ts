@@ -3,14 +3,15 @@ import type { ChangeRecord, FieldSpecs } from '@joinery/core'
 import { editIdOf, type LocalChange } from '../../local/pending-changes.ts'
 import type { StashedEdit } from '../../local/records.ts'
 import type { Content, Loss } from '../../provisional/content.ts'
-import type { Repeated } from '../../provisional/repeat.ts'
 import { type CarrierFields, ENVELOPES, envelopeIds } from '../content/carrier.ts'
 import type { Reading } from '../document/inbox.ts'
+import type { Refusals } from '../document/refusals.ts'
 import type { EncryptionState } from '../types.ts'
-import { addedBy, addsDraft, addsOnlyEdits } from './additions.ts'
-import { type ResealParts, reseal } from './reseal.ts'
+import { addedBy, addsDraft, addsOnlyEdits, hasProvisional } from './additions.ts'
+import { type StandInParts, sealStandIns } from './stand-ins.ts'
 
-interface UnconfirmedParts<S extends FieldSpecs> extends ResealParts<S> {
+interface UnconfirmedParts<S extends FieldSpecs> extends StandInParts<S> {
+  readonly refusals: Refusals<S>
   readonly intake: { take(reading: Reading): void }
   readonly state: EncryptionState
   readonly isClosed: boolean
@@ -20,21 +21,11 @@ interface UnconfirmedParts<S extends FieldSpecs> extends ResealParts<S> {
 
 export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields> {
   readonly #bridge: UnconfirmedParts<S>
-  #provisional: { readonly isEmpty: boolean } | undefined
   /** The envelopes that the removal in progress takes out of the carrier. */
   #gone: string[] = []
 
   constructor(bridge: UnconfirmedParts<S>) {
     this.#bridge = bridge
-  }
-
-  /** Whether the carrier has provisional changes. */
-  get exists(): boolean {
-    return this.#provisional?.isEmpty === false
-  }
-
-  attach(provisional: { readonly isEmpty: boolean }): void {
-    this.#provisional = provisional
   }
 
   admits(change: ChangeRecord): boolean {
@@ -55,12 +46,12 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
     bridge.inBackground(bridge.until(() => this.#isRead).then(() => exclusively(attempt)))
   }
 
-  repeat(loss: Loss<CarrierFields>): Repeated {
-    const envelopes = loss.target?.root[ENVELOPES]
-    const gone = addedBy(this.#bridge.carrier.doc, loss.removed).filter((id) => !envelopes?.has(id))
-    const repeated = reseal(this.#bridge, loss, gone)
-    this.#gone = envelopes ? gone.filter((id) => !envelopes.has(id)) : []
-    return repeated
+  standIn(loss: Loss<CarrierFields>): Uint8Array[] | undefined {
+    const lost = loss.changes.filter(({ isLost }) => isLost)
+    const gone = addedBy(this.#bridge.carrier.doc, lost).filter((id) => !loss.draft.root[ENVELOPES].has(id))
+    const made = sealStandIns(this.#bridge, loss)
+    this.#gone = gone
+    return made
   }
 
   /** Resolves to true once the server has everything that the document shows now, or to false if that is in doubt. */
@@ -68,7 +59,7 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
     const bridge = this.#bridge
     const { carrier, outbox } = bridge
     if (outbox.isHeld || !carrier.isLive) return false
-    if (!this.exists) return true
+    if (!hasProvisional(carrier)) return true
     // The server acknowledges an own change only after the provisional ones before it.
     outbox.touch()
     const { doc } = carrier
@@ -78,12 +69,8 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
     return isStored() && carrier.doc === doc
   }
 
-  /** Stashes the edits, because this tab cannot yet read what the other one has made of the earlier ones. */
-  carryOver(edits: readonly LocalChange[]): Repeated {
-    return { changes: [], stashed: this.#sealed(edits) }
-  }
-
-  #sealed(changes: readonly LocalChange[]): StashedEdit[] {
+  stash(changes: readonly LocalChange[]): StashedEdit[] {
+    this.#gone = []
     const { carrier, inbox, refusals } = this.#bridge
     // The last piece of an envelope stands for all of it.
     const byEnvelope = new Map(changes.flatMap((change) => addedBy(carrier.doc, [change]).map((id) => [id, change])))
@@ -101,7 +88,10 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
   #remove(remove: () => void): void {
     const bridge = this.#bridge
     bridge.outbox.flush()
+    this.#gone = []
+    const { pending } = bridge.carrier
     remove()
+    bridge.outbox.noteInserted(Math.max(0, bridge.carrier.pending - pending))
     // Do not wait for the next pass: an edit made meanwhile would depend on the removed content.
     const envelopes = new Map(this.#gone.splice(0).map((id) => [id, undefined]))
     const { decision } = bridge.inbox

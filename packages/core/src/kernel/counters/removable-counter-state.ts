@@ -5,10 +5,12 @@
  * `first`. The old entry can no longer grow, so only the entry with the largest `first` is kept per actor.
  */
 
+import { packDot } from '../../causality/dot.ts'
 import * as limits from '../../limits.ts'
 import { type Container, type ContainerSite, type Decoder, type Encoder, emitValue } from '../container.ts'
 import { checkMentioned } from '../dots.ts'
 import * as $ from '../members.ts'
+import { isAwaited } from '../seen.ts'
 import { SELF } from '../site.ts'
 import { CounterState, type Entry } from './counter-state.ts'
 
@@ -137,8 +139,11 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
   protected override joinEntry(entry: CutEntry): void {
     const { actor, first } = entry
     const present = this.#first(actor)
-    // Ignore the removal of an unknown entry. Its container or its actor may no longer exist on this replica.
-    if (entry.sum === 0 && first !== present) return
+    if (entry.sum === 0 && first !== present) {
+      // Ignore the removal of an unknown entry unless it is awaited. Its container or actor may no longer exist here.
+      if (entry.cut > 0 && isAwaited(this.site, packDot(actor, first))) this.joinEntry({ ...entry, sum: entry.cut })
+      return
+    }
     if (present === 0) this.site.mentioned.add(actor)
     if (first > present) {
       this.#set(entry)

@@ -327,8 +327,8 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     }, this[$.place].site.joint !== undefined)
   }
 
-  /** Whether an element is already deleted. A container created for it now would be incomplete. */
-  #isTooLate(dot: number): boolean {
+  /** Whether an element is already deleted. A container created for it now would be incomplete. @internal */
+  protected override [$.isTooLate](dot: number): boolean {
     const isHere = !this[$.place].site.standalone && this[$.sequence].has(dotActor(dot), dotCounter(dot))
     return isHere && this.#isGone(dot)
   }
@@ -376,6 +376,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     const { containers, steps } = this.#children.read(input, count, (tag, dot) =>
       site.types?.(tag, this[$.placeOf](dot, false)),
     )
+    if (input.needs) for (const element of containers.keys()) input.needs(this, element)
     const { author } = input
     const isByOthers = site.joint !== undefined && author !== undefined && !site.selves.has(author)
     return () => {
@@ -385,7 +386,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
         if (isByOthers) beforeOthersEdit(child, dotActor(dot), author)
         if (isDelta) site.listener?.edited(this, dot, child)
         const isNew = this.#children.find(dot) !== child
-        if (isNew && !(isDelta && this.#isTooLate(dot))) this.#children.set(dot, child)
+        if (isNew && !(isDelta && this[$.isTooLate](dot))) this.#children.set(dot, child)
       }
       for (const step of steps) step()
       if (isDelta) return

@@ -1,15 +1,16 @@
 /** Merges list moves received from other replicas. See `moves.ts` for the merge rule. */
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
-import { receivedOrder } from '../../format-2/elements.ts'
+import { receivedOrder, showElements } from '../../format-2/elements.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import type { Decoder } from '../container.ts'
 import type { Apply } from '../contract.ts'
 import * as $ from '../members.ts'
+import { isAwaited } from '../seen.ts'
 import { type Item, Moved } from './items.ts'
 import { LocalMoves } from './local-moves.ts'
 import { checkMoves, readMoves } from './move-codec.ts'
 import { arrangeMoves } from './move-order.ts'
-import type { Move, Moves } from './moves.ts'
+import { ALIAS_IDS_MAX, type Move, type Moves } from './moves.ts'
 import type { Entry } from './run-block.ts'
 import { firstDot, type Ids, type Run, sliceRun } from './runs.ts'
 
@@ -31,6 +32,8 @@ export abstract class Movable extends LocalMoves {
   #movedThere: ReadonlySet<number> | undefined
   /** The content of moved elements in the block being merged. */
   #carried: ReadonlyMap<number, Item> | undefined
+  /** The placeholders that the moves of the block being merged have as their targets. */
+  #filled: Set<number> | undefined
 
   /** Whether an element is invisible because it was moved and its new position has not been received yet. @internal */
   protected [$.isUnderWay](element: number): boolean {
@@ -78,8 +81,11 @@ export abstract class Movable extends LocalMoves {
     const { slot, element } = move
     if (this[$.moves].at(slot)) return
     // Ignore malicious input that moves an element to an existing id, or moves a position id instead of an element.
-    if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) return
     if (this[$.moves].at(element) || this[$.moves].isMoved(slot)) return
+    if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) {
+      if (!isAwaited(this[$.place].site, slot)) return
+      this.#filled = (this.#filled ?? new Set<number>()).add(slot)
+    }
     const first = !this[$.moves].isMoved(element)
     this[$.moves].add(move)
     if (!first) return
@@ -148,7 +154,7 @@ export abstract class Movable extends LocalMoves {
     const wins = this[$.moves].wins(this[$.place].site, move)
     const isDeleted = this[$.moves].isDeleted(element)
     if (!wins || isDeleted || run.deleted) {
-      super[$.put]({ run: { ...run, deleted: true }, content })
+      this.#putSlot({ ...run, deleted: true }, content)
       // Track the position of a deleted element too, so that it does not depend on the order in which moves arrive.
       if (wins && isDeleted) this[$.moves].settle(move)
       return
@@ -164,12 +170,28 @@ export abstract class Movable extends LocalMoves {
     const slot = this[$.moves].slotOf(element)
     this[$.hide](dotActor(slot), dotCounter(slot), 1)
     this[$.moves].settle(move)
-    super[$.put]({ run: { ...run, offset: 0 }, content: [item] })
+    this.#putSlot({ ...run, offset: 0 }, [item])
+  }
+
+  #putSlot(run: Run, content: readonly Item[]): void {
+    const first = firstDot(run)
+    if (!this.#filled?.delete(first)) super[$.put]({ run, content })
+    else if (!run.deleted) {
+      const order = { sequence: this[$.sequence], moves: undefined }
+      this[$.insertContent](showElements(order, { first, count: 1, isShown: false }), content, 0, 1)
+    }
+  }
+
+  /** @internal */
+  protected override [$.fills](id: number): boolean {
+    return this.#filled?.has(id) === true
   }
 
   /** @internal */
   protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined, content?: readonly Item[]): Apply {
     const { moves, deleted } = readMoves(input)
+    // An alias names the ids of another list.
+    if (input.needs) for (const { element, time } of moves) if (time > ALIAS_IDS_MAX) input.needs(this, element)
     if (input.context) checkMoves(input, { moves, deleted }, loaded)
     this[$.keepBody](input, loaded && receivedOrder(loaded, moves), content)
     return () => {

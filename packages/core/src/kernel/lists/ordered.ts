@@ -13,7 +13,7 @@
 
 import type { Actor } from '../../causality/actor.ts'
 import { CausalContext, subtractRuns } from '../../causality/causal-context.ts'
-import { packDot } from '../../causality/dot.ts'
+import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { dotCounterMax } from '../../limits.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
 import { NO_RUNS, RunColumns } from '../../sequence/run-columns.ts'
@@ -70,6 +70,10 @@ export abstract class Ordered<C> extends PendingRuns<C> {
    * @internal
    */
   protected [$.readMoves]?(input: Decoder, loaded: Sequence | undefined, content?: C): Apply | undefined
+  /** Shows the placeholders whose ids a change has just brought. @internal */
+  protected [$.reveal]?(entries: readonly Entry<C>[], input: Decoder): void
+  /** Whether a known id is a placeholder that the block being merged turns into the target of a move. @internal */
+  protected [$.fills]?(id: number): boolean
   /** Reads the content of `count` ids. @internal */
   protected abstract [$.readContent](input: Pick<Decoder, 'reader'>, count: number): C
 
@@ -77,6 +81,17 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   get length(): number {
     return this.#unread ? this.#unread.shown : this.#sequence.length
   }
+
+  /** Whether an id is missing, unless the sequence is in a purged element, where edits have no effect. @internal */
+  [$.lacks](id: number): boolean {
+    for (let { parent, step } = this[$.place]; parent; { parent, step } = parent[$.place]) {
+      if (parent instanceof Ordered && parent[$.isTooLate]?.(step as number)) return false
+    }
+    return !this[$.sequence].has(dotActor(id), dotCounter(id))
+  }
+
+  /** Whether an element has been deleted together with its container. @internal */
+  protected [$.isTooLate]?(element: number): boolean
 
   /** Applies a deletion of known ids. @internal */
   protected [$.bury](actor: number, counter: number, count: number): void {
@@ -226,16 +241,40 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   }
 
   #readDelta(input: Decoder): Apply {
-    const { standalone, listener } = this[$.place].site
+    const { standalone, listener, reserved } = this[$.place].site
     const entries = readDelta(input, this.#content)
     const gone = readIds(input)
     const waiting = readEntries(input, this.#content)
     const prepare = this[$.readMoves]?.(input, undefined)
+    if (input.reserved) return this.#readStandIn(input, entries)
+    if (input.needs) {
+      for (const { parentActor, parentCounter } of entries.map(({ run }) => run.placement))
+        if (parentActor >= 0) input.needs(this, packDot(parentActor, parentCounter))
+      for (const ids of gone) input.needs(this, firstDot(ids) + ids.count - 1)
+    }
     return () => {
       prepare?.()
-      // A document applies each change once, so its deltas repeat no ids.
-      this.#join(entries, gone, waiting, standalone)
+      // A document applies each change once, so its deltas repeat no ids but those of placeholders.
+      const hasPlaceholders = reserved?.has(packDot(input.author as number, input.first)) === true
+      this.#join(entries, gone, waiting, standalone || hasPlaceholders)
+      if (hasPlaceholders) this[$.reveal]?.(entries, input)
       listener?.joined(this, entries, gone, input.format ?? 1)
+    }
+  }
+
+  /** A stand-in only adds the ids that are missing, and has no content for them. */
+  #readStandIn({ reader }: Decoder, entries: readonly Entry<C>[]): Apply {
+    if (entries.some(({ run, content }) => !run.deleted && content !== undefined)) reader.invalid('invalid encoding')
+    return () => {
+      const missing: Entry<C>[] = []
+      for (const { run, content } of entries) {
+        piecesOf(
+          this[$.sequence],
+          run,
+          (known, from, to) => known || missing.push({ run: sliceRun(run, from, to), content }),
+        )
+      }
+      this.#join(missing, [], [], false)
     }
   }
 
@@ -308,7 +347,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   protected [$.integrate](entry: Entry<C>): void {
     const { run, content } = entry
     piecesOf(this[$.sequence], run, (known, from, to) => {
-      if (!known) this[$.put]({ run: sliceRun(run, from, to), content })
+      if (!known || this[$.fills]?.(firstDot(run))) this[$.put]({ run: sliceRun(run, from, to), content })
       else if (run.deleted) this[$.joinDeleted](run.actor, run.counter + from, to - from)
     })
   }

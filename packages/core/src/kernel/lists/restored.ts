@@ -122,7 +122,7 @@ export class Restored {
 }
 
 /** Whether an actor's ids `counter` and `counter - 1` are right children of the same parent. */
-function hasSameParentAsFormer(sequence: Sequence, actor: number, counter: number): boolean {
+export function hasSameParentAsFormer(sequence: Sequence, actor: number, counter: number): boolean {
   if (counter === 1 || !sequence.has(actor, counter) || !sequence.has(actor, counter - 1)) return false
   const here = sequence.placementOf(actor, counter)
   const before = sequence.placementOf(actor, counter - 1)

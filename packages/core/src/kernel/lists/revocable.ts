@@ -10,7 +10,9 @@ import { Deletions, type Host } from '../../format-2/deletions.ts'
 import type { Order } from '../../format-2/elements.ts'
 import { type Hidden, hidden } from '../../format-2/hidden.ts'
 import { readRows } from '../../format-2/mark-codec.ts'
+import { MarkTable } from '../../format-2/mark-table.ts'
 import { type Content, clip, endOf, type MarkedRun, type Range } from '../../format-2/marks.ts'
+import type { Arrival } from '../../format-2/placeholders.ts'
 import { fromRows } from '../../format-2/state-rows.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
 import type { Decoder, Encoder } from '../container.ts'
@@ -23,7 +25,7 @@ import { Nested } from './items.ts'
 import type { Content as SavedContent } from './local-edits.ts'
 import { Ordered } from './ordered.ts'
 import type { Entry } from './run-block.ts'
-import { type Ids, ROOT, readIdRun } from './runs.ts'
+import { firstDot, type Ids, ROOT, readIdRun } from './runs.ts'
 import { insertCopies } from './sequence-undo.ts'
 
 // V8 does not cache `super[symbol]`, and this runs on every key.
@@ -155,6 +157,13 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
 
   #joinDelta(input: Decoder, originals: readonly Entry<C>[], rows: readonly MarkedRun[], apply: Apply): Apply {
     if (input.format !== 2) return apply
+    if (input.needs) for (const row of rows) input.needs(this, endOf(row) - 1)
+    if (input.reserved) {
+      return () => {
+        for (const row of rows) this[$.openDeletions]().reserve(row)
+        apply()
+      }
+    }
     return () => {
       for (const original of originals) this[$.integrate](original)
       for (const row of rows) this[$.uncover]?.(row)
@@ -174,10 +183,37 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
     return () => {
       const deletions = this[$.openDeletions]()
       let restored: Range[] = []
+      let arrivals: Arrival[] = []
       if (isOpening || this.isBottom()) deletions.load(order, rows, content)
-      else restored = deletions.joinState(order, fromRows(order, rows, content), input)
+      else {
+        const marks = new MarkTable()
+        for (const run of fromRows(order, rows, content)) marks.add(run)
+        const { context, reserved } = input
+        arrivals = deletions.arrivals(
+          { order, marks, context, reserved, content: (index, count) => content.slice(index, index + count) },
+          (index, count) => contentOf(this[$.copyContent](index, count) as SavedContent),
+        )
+        restored = deletions.joinState(order, marks, input)
+      }
       apply()
       for (const range of restored) deletions.show(range)
+      for (const arrival of arrivals) deletions.reveal(arrival)
+    }
+  }
+
+  /** @internal */
+  protected override [$.reveal](entries: readonly Entry<C>[], { claim }: Decoder): void {
+    const moves = (this as unknown as Host)[$.moves]
+    for (const { run, content: all } of entries.filter(({ run }) => !run.deleted)) {
+      const first = firstDot(run)
+      const content = all.slice(run.offset, run.offset + run.count)
+      this[$.deletions]?.reveal({ first, count: run.count, content })
+      // An element that its own change has moved has its content at the target.
+      for (const slot of moves?.slotsIn(run.actor, run.counter, run.count) ?? []) {
+        const element = moves?.elementOf(slot) as number
+        if (claim.has(element))
+          this[$.deletions]?.reveal({ first: element, count: 1, content: content.slice(slot - first) })
+      }
     }
   }
 

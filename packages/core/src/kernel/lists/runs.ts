@@ -193,9 +193,9 @@ export function readColumns(input: Decoder): RunColumns {
 function checkIds(input: Decoder, actor: number, counter: number, count: number): void {
   if (counter + count - 1 > limits.dotCounterMax) input.reader.invalid('value out of range')
   checkMentioned(input, actor, counter + count - 1)
-  if (!input.claim.covers(packDot(actor, counter), count) && !(input.context && input.site.isDerived(actor))) {
-    input.reader.invalid('unknown id')
-  }
+  const first = packDot(actor, counter)
+  if (input.claim.covers(first, count) || (input.context && input.site.isDerived(actor))) return
+  if (!input.reserved?.covers(first, count)) input.reader.invalid('unknown id')
 }
 
 function readGroups(input: Decoder, actors: number[]): void {

@@ -3,7 +3,6 @@ import type { JsonValue } from '../../codec/json.ts'
 import * as $ from '../../kernel/members.ts'
 import type { Target } from '../../kernel/repetition.ts'
 import * as tags from '../../kernel/tags.ts'
-import { MARKER, readHead } from '../../rich/blocks.ts'
 import { Anchors, byAge, type Format, place, readFormat } from '../../rich/formats.ts'
 import { BLOCK } from '../../rich/names.ts'
 import type { OrMap } from '../../types/or-map.ts'
@@ -16,10 +15,6 @@ export const textOf = (rich: Target | undefined): Target | undefined => rich?.[$
 
 export const mapOf = (rich: Target, name: 'formats' | 'containers'): OrMap | undefined =>
   rich[$.find](name, tags.ormap) as OrMap | undefined
-
-/** Returns the index of the marker of the block at `position`; -1 for the first block. */
-export const markerAt = (content: string, position: number): number =>
-  position === 0 ? -1 : content.lastIndexOf(MARKER, position - 1)
 
 /** Returns the formats with their current ranges, oldest first. */
 export function formatsOf(rich: Target, keys?: readonly string[]): Format[] {
@@ -45,9 +40,4 @@ export function pathOf(containers: OrMap | undefined, innermost: JsonValue | und
   const ids = new Set<string>()
   for (let id = innermost; typeof id === 'string' && !ids.has(id); id = containers?.getLww(id + PARENT)) ids.add(id)
   return [...ids]
-}
-
-export function isInTable(rich: Target, container: JsonValue | undefined): boolean {
-  const containers = mapOf(rich, 'containers')
-  return pathOf(containers, container).some((id) => readHead(containers?.getLww(id))?.type === 'table')
 }

@@ -9,8 +9,7 @@ import { TaskItem, TaskList } from '@tiptap/extension-list'
 import { TableKit } from '@tiptap/extension-table'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { localChange } from '../../../client/src/local/pending-changes.ts'
-import { repeatEdits } from '../../../client/src/provisional/repeat.ts'
+import { standIns } from '../../../core/src/stand-in/stand-ins.ts'
 import { makeDoc, setContent } from '../editor.ts'
 import { type Command, commands, edit } from './commands.ts'
 import { type BoundEditor, behind, createEditor, node, p, type Shared, settled, table, type } from './editors.ts'
@@ -38,17 +37,17 @@ async function session(parts: readonly Uint8Array[], act?: Action) {
   return { changes, ...shown }
 }
 
-async function repeated(content: RichNode[], byAnn: Action, byBen: Action) {
+async function afterLoss(content: RichNode[], byAnn: Action, byBen: Action) {
   const first = makeDoc('first')
   setContent(first, content)
   const base = first.snapshot()
   const ann = await session([base], byAnn)
   const seen = await session([base, ...ann.changes], byBen)
-  const target = load([base], drawActor())
-  const edits = seen.changes.map((bytes, i) => localChange(bytes, i, 'written'))
-  const { stashed } = repeatEdits({ schema, drawActor, load }, [base, ...ann.changes, ...seen.changes], edits, target)
+  const unsaved = [...ann.changes, ...seen.changes].map((bytes, i) => ({ bytes, isLost: i < ann.changes.length }))
+  const made = standIns(load([base, ...ann.changes, ...seen.changes], drawActor()), unsaved, drawActor().id)
+  const sent = unsaved.flatMap(({ bytes, isLost }, i) => [...(made[i] ?? []), ...(isLost ? [] : [bytes])])
+  const target = load([base, ...sent], drawActor())
   return {
-    stashed,
     seen,
     saved: await session([target.snapshot()]),
     merged: await session([target.snapshot(), ...ann.changes]),
@@ -70,22 +69,22 @@ test.each([
   ['a lost paragraph after a list', '\n\nA', 'B\nC', '<ul><li><p>one</p></li></ul><p>B</p><p>C</p>'],
   ['own paragraphs after a lost one', '\n\nA', '\nB\nC', '<ul><li><p>one</p></li></ul><p>B</p><p>C</p>'],
 ])('saves typing in %s', async (_, anns, bens, html) => {
-  const { stashed, saved } = await repeated([list('one'), p('end')], writing('one', anns), writing('A', bens))
-  expect([stashed, saved.html]).toEqual([[], `${html}<p>end</p>`])
+  const { saved } = await afterLoss([list('one'), p('end')], writing('one', anns), writing('A', bens))
+  expect(saved.html).toBe(`${html}<p>end</p>`)
 })
 
 test('puts a new block after the text that a lost edit had deleted before it', async () => {
-  const { stashed, saved } = await repeated(
+  const { saved } = await afterLoss(
     [p('one two'), p('end')],
     (editor) => editor.commands.deleteRange({ from: 4, to: 8 }),
     (editor) => editor.commands.insertContentAt(5, { type: 'horizontalRule' }),
   )
-  expect([stashed, saved.html]).toEqual([[], '<p>one two</p><hr><p>end</p>'])
+  expect(saved.html).toBe('<p>one two</p><hr><p>end</p>')
 })
 
 test('keeps lost text that arrives later out of the next new block', async () => {
   const addRule: Action = (editor) => editor.commands.insertContentAt(6, { type: 'horizontalRule' })
-  const { merged } = await repeated([p('one'), p('end')], writing('one', 'A'), addRule)
+  const { merged } = await afterLoss([p('one'), p('end')], writing('one', 'A'), addRule)
   expect(merged.html).toBe('<p>oneA</p><hr><p>end</p>')
 })
 
@@ -94,7 +93,7 @@ test.each([
   ['deleteRow', 'addColumnAfter'],
 ] as const)('%s and its undo leave the table as it was after a lost %s', async (bens, anns) => {
   const inCell = (editor: BoundEditor) => editor.chain().setTextSelection(behind(editor, 'c'))
-  const { stashed, saved } = await repeated(
+  const { saved } = await afterLoss(
     [p('top'), table(['a', 'b'], ['c', 'd']), p('end')],
     (editor) => inCell(editor)[anns]().run(),
     (editor) => {
@@ -103,23 +102,19 @@ test.each([
       undo.undo()
     },
   )
-  expect([stashed.length, saved.text, saved.html.match(/<td/g)?.length]).toEqual([0, 'topabcdend', 4])
+  expect([saved.text, saved.html.match(/<td/g)?.length]).toEqual(['topabcdend', 4])
 })
 
 test('keeps stored text out of a block that was inserted at a lost split', async () => {
   const addRule: Action = (editor) => editor.commands.insertContentAt(5, { type: 'horizontalRule' })
-  const { saved, merged } = await repeated([p('onetwo')], writing('one', '\n'), addRule)
+  const { saved, merged } = await afterLoss([p('onetwo')], writing('one', '\n'), addRule)
   for (const { html } of [saved, merged]) expect(html.replace('<p></p>', '')).toBe('<p>one</p><hr><p>two</p>')
 })
 
 test('saves typing in a paragraph that had replaced a stored rule', async () => {
   const replace: Action = (editor) => editor.commands.insertContentAt({ from: 5, to: 6 }, '<p>A</p>')
-  const { stashed, saved } = await repeated(
-    [p('one'), { type: 'horizontalRule' }, p('end')],
-    replace,
-    writing('A', 'B'),
-  )
-  expect([stashed, saved.text, saved.html.includes('<hr>')]).toEqual([[], 'oneBend', true])
+  const { saved } = await afterLoss([p('one'), { type: 'horizontalRule' }, p('end')], replace, writing('A', 'B'))
+  expect(saved.html).toBe('<p>one</p><p>B</p><p>end</p>')
 })
 
 const start = [p('ab'), { type: 'image', attrs: { src: 'stored' } }, p('cd'), list('ef', 'gh'), node('heading', 'ij')]
@@ -133,27 +128,19 @@ const play =
     }
   }
 
-test.each([false, true])(
-  'keeps stored and own content, or reports it; tables: %s',
-  { timeout: 1_200_000 },
-  async (hasTables) => {
-    const names = Object.keys(commands).filter((name) => hasTables || !/Table|Row|Column/.test(name))
-    const does = fc.constantFrom('nothing', 'nothing', 'nothing', 'splitBlock', ...names)
-    const step = fc.record({ does, at: fc.nat({ max: 200 }), size: fc.constantFrom(0, 0, 0, 0, 2, 6) })
-    const steps = fc.array(step, { minLength: 1, maxLength: 6 })
-    const content = [...start, ...(hasTables ? [table(['k', 'l'], ['m', 'n'])] : []), p('op')]
-    const property = fc.property(steps, steps, async (anns, bens) => {
-      const { stashed, seen, saved, merged } = await repeated(content, play(anns, 'ABCDEF'), play(bens, '123456'))
-      const story = [seen, saved, merged].map(({ html }) => html).join('\n')
-      const isReported = (letter: string) =>
-        stashed.some(({ patches }) =>
-          patches.some((patch) => patch.type === 'insert' && `${patch.value}`.includes(letter)),
-        )
-      const kept = [...sorted(seen.text)].filter((letter) => !(hasTables && /\d/.test(letter) && isReported(letter)))
-      expect([...saved.text], story).toEqual(expect.arrayContaining(kept))
-      expect([...merged.text], story).toEqual(expect.arrayContaining(kept))
-      if (seen.html.includes('stored')) expect(saved.html, story).toContain('stored')
-    })
-    await fc.assert(property, { numRuns: Math.ceil(historyRuns / 10), seed: historySeed })
-  },
-)
+test.each([false, true])('keeps stored and own content; tables: %s', { timeout: 1_200_000 }, async (hasTables) => {
+  const names = Object.keys(commands).filter((name) => hasTables || !/Table|Row|Column/.test(name))
+  const does = fc.constantFrom('nothing', 'nothing', 'nothing', 'splitBlock', ...names)
+  const step = fc.record({ does, at: fc.nat({ max: 200 }), size: fc.constantFrom(0, 0, 0, 0, 2, 6) })
+  const steps = fc.array(step, { minLength: 1, maxLength: 6 })
+  const content = [...start, ...(hasTables ? [table(['k', 'l'], ['m', 'n'])] : []), p('op')]
+  const property = fc.property(steps, steps, async (anns, bens) => {
+    const { seen, saved, merged } = await afterLoss(content, play(anns, 'ABCDEF'), play(bens, '123456'))
+    const story = [seen, saved, merged].map(({ html }) => html).join('\n')
+    const kept = [...sorted(seen.text)]
+    expect([...saved.text], story).toEqual(expect.arrayContaining(kept))
+    expect(merged.html, story).toBe(seen.html)
+    if (seen.html.includes('stored')) expect(saved.html, story).toContain('stored')
+  })
+  await fc.assert(property, { numRuns: Math.ceil(historyRuns / 10), seed: historySeed })
+})

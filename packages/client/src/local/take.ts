@@ -1,8 +1,8 @@
 /** Adds changes of other tabs or peers to a replica's pending ones. */
 import { type ApplyOptions, applyRecords, type ChangeRecord, type FieldSpecs, readChangeRecord } from '@joinery/core'
-import { isReadyFor } from '../local/carry.ts'
-import type { LocalCopy } from '../local/local-copy.ts'
-import { localChange, unwritten } from '../local/pending-changes.ts'
+import { isReadyFor } from '@joinery/core/internal'
+import type { LocalCopy } from './local-copy.ts'
+import { localChange, unwritten } from './pending-changes.ts'
 
 interface TakeOptions extends ApplyOptions {
   /** Whether the log has the change already. */
@@ -15,7 +15,7 @@ export function take<S extends FieldSpecs>(copy: LocalCopy<S>, bytes: Uint8Array
   const record = readChangeRecord(bytes)
   const { actor, first, length } = record.header
   // Check dependencies first: a change that is buffered and applied later would never be queued for sending.
-  if (!isReadyFor(state.doc, record.header)) return false
+  if (!isReadyFor(state.doc, record)) return false
   copy.taking = (applied) => {
     copy.taking = undefined
     if (options.isWritten) addWritten(copy, applied)

@@ -1,0 +1,107 @@
+/** Encodes an outline as the body of a change whose only dot is the last one of the site. */
+import type { JsonValue } from '../codec/json.ts'
+import { writeRows } from '../format-2/mark-codec.ts'
+import { deletedOnce } from '../format-2/marks.ts'
+import type { Encoder } from '../kernel/codec.ts'
+import { writeDot, writeDots } from '../kernel/dots.ts'
+import { writeColumns } from '../kernel/lists/runs.ts'
+import { beginPart, endPart } from '../kernel/parts.ts'
+import { writeRegister } from '../kernel/registers/register-block.ts'
+import { Stamps } from '../kernel/registers/stamps.ts'
+import { writeWrites } from '../kernel/registers/write-block.ts'
+import { SELF } from '../kernel/site.ts'
+import { RunColumns } from '../sequence/run-columns.ts'
+import { isRegister } from '../types/registers.ts'
+import * as tags from '../types/tag-numbers.ts'
+import type { Outline } from './outline.ts'
+
+export function writeOutline(out: Encoder, outline: Outline): void {
+  const { tag } = outline
+  const children = [...outline.children.values()]
+  if (tag === tags.struct) writeChildren(out, children, writeOutline)
+  else if (isRegister(tag)) writeRegister(out, [], outline.removed, undefined)
+  else if (tag === tags.ormap || tag === tags.tree) writeMap(out, outline, children)
+  else writeList(out, outline, children)
+}
+
+function inPart({ writer }: Encoder, write: () => void): void {
+  const body = beginPart(writer)
+  write()
+  endPart(writer, body)
+}
+
+function writeChildren(out: Encoder, children: readonly Outline[], write: typeof writeOutline): void {
+  out.writer.varint(children.length)
+  for (const child of children) {
+    if (typeof child.step === 'number') writeDot(out, child.step)
+    else out.writer.string(child.step)
+    out.writer.byte(child.tag)
+    inPart(out, () => write(out, child))
+  }
+}
+
+function writeMap(out: Encoder, outline: Outline, children: readonly Outline[]): void {
+  const { writer } = out
+  const plain = children.filter(({ tag }) => tag === tags.lww)
+  const written = plain.filter(({ value }) => value !== undefined)
+  const table = new Stamps()
+  const stamps = new Int32Array(written.length).fill(table.add(out.site.last, 0, undefined))
+  const [keys, values] = [written.map(({ step }) => `${step}`), written.map(({ value }) => value as JsonValue)]
+  // Times are relative to that of the change.
+  writeWrites(out, { keys, stamps, table, values }, 0)
+  const removals = plain.filter(({ removed }) => removed.length > 0)
+  writer.varint(removals.length)
+  for (const { step, removed } of removals) {
+    writer.varint(0)
+    writer.string(step as string)
+    writeDots(out, removed)
+  }
+  writeChildren(
+    out,
+    children.filter(({ tag }) => tag !== tags.lww),
+    writeSlot,
+  )
+  if (outline.tag !== tags.tree) return
+  writer.byte(1)
+  inPart(out, () => writeRuns(out, outline))
+}
+
+/** The number of zeros in the empty body of the types that may be under a key, and of which an outline has nothing. */
+const EMPTY_BYTES: Readonly<Record<number, number>> = { [tags.gcounter]: 1, [tags.pncounter]: 2, [tags.orset]: 2 }
+
+function writeSlot(out: Encoder, slot: Outline): void {
+  writeRegister(out, [], slot.removed, undefined)
+  if (slot.tag in EMPTY_BYTES) out.writer.append(new Uint8Array(EMPTY_BYTES[slot.tag] as number))
+  else if (!isRegister(slot.tag)) writeOutline(out, slot)
+}
+
+/** The slots of a tree have no content, so they need not be hidden. */
+function writeRuns(out: Encoder, { tag, runs }: Outline): void {
+  const { writer } = out
+  const columns = new RunColumns()
+  for (const { actor, counter, count, deleted, placement } of runs) {
+    const { parentActor, parentCounter, side } = placement
+    columns.add(actor, counter, count, deleted || tag !== tags.tree, parentActor, parentCounter, side)
+  }
+  writer.varint(runs.length === 0 ? 0 : columns.shown + 1)
+  if (runs.length > 0 && tag === tags.text) writer.string('')
+  if (runs.length > 0) writeColumns(out, columns)
+  // No deleted ids, and no waiting ones.
+  writer.append(new Uint8Array(2))
+}
+
+function writeList(out: Encoder, outline: Outline, children: readonly Outline[]): void {
+  writeRuns(out, outline)
+  if (outline.tag === tags.rga) {
+    // No moves, and no deleted elements among them.
+    out.writer.append(new Uint8Array(2))
+    writeChildren(out, children, writeOutline)
+  }
+  const rows = outline.elements.map(({ first, count }) => ({
+    first,
+    count,
+    mark: deletedOnce(SELF),
+    content: undefined,
+  }))
+  writeRows(out, rows, false, () => {})
+}

@@ -1,0 +1,60 @@
+/** The vectors of stand-ins in docs/protocol/format-2.md. `JOINERY_UPDATE_GOLDEN=1` writes them. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { Doc, type JsonValue } from '../../src/index.ts'
+import { holders, roof, schema } from '../format-2/board.ts'
+import { team } from '../format-2/users.ts'
+import { testActor } from '../fuzz/actors.ts'
+import { withoutOthers } from './losing.ts'
+
+interface Vector {
+  /** A snapshot or change. */
+  readonly part: string
+  /** The document after this part and all before it. */
+  readonly snapshot: string
+  readonly value: JsonValue
+}
+
+/** The first content, Ben's edit with what he sends before it, and at last Ann's change. */
+function parts(): Uint8Array[] {
+  const { ann, ben } = team(schema, (root) => [root.notes.append('ab'), root.status.set('old'), holders.list.add(root)])
+  const [start, version] = [ben.doc.snapshot(), ben.doc.version()]
+  ann.edit(({ notes, status, list, tree }) => {
+    notes.insert(1, 'XYZ')
+    status.set('hers')
+    list.create(roof)
+    list.move(0, 1)
+    tree.create(roof)
+  })
+  ben.receive(ann)
+  ben.edit(({ notes, status, list, tree }) => {
+    notes.insert(2, '1')
+    notes.delete(3, 1)
+    status.set('his')
+    list.get(0)?.notes.append('!')
+    tree.create({ title: 'Door' })
+  })
+  const { sent, lost } = withoutOthers(ben.doc, version)
+  return [start, ...sent, ...lost]
+}
+
+function vectorsOf(all: readonly Uint8Array[]): Vector[] {
+  return all.map((part, i) => {
+    const doc = Doc.load(all.slice(0, i + 1), { schema, actor: testActor('reader') })
+    return { part: part.toHex(), snapshot: doc.snapshot().toHex(), value: doc.toJSON() as JsonValue }
+  })
+}
+
+const file = new URL('../golden/stand-ins.golden.json', import.meta.url)
+if (process.env.JOINERY_UPDATE_GOLDEN === '1') writeFileSync(file, `${JSON.stringify(vectorsOf(parts()), null, 2)}\n`)
+const stored: Vector[] = JSON.parse(readFileSync(file, 'utf8'))
+
+test('stand-ins are written as before', () => {
+  expect(parts().map((part) => part.toHex())).toEqual(stored.map(({ part }) => part))
+})
+
+test('stored stand-ins and snapshots are read as before', () => {
+  expect(vectorsOf(stored.map(({ part }) => Uint8Array.fromHex(part)))).toEqual(stored)
+  for (const { snapshot, value } of stored)
+    expect(Doc.load(Uint8Array.fromHex(snapshot), { schema, actor: testActor('reader') }).toJSON()).toEqual(value)
+})
