@@ -4,7 +4,7 @@ import { anchoringIn, leaveOutFields, writtenFields } from '@joinery/core/intern
 import type { LocalCopy } from '../local/local-copy.ts'
 import { isStandIn, type LocalChange, localChange, splitSeed } from '../local/pending-changes.ts'
 import { type RebuiltState, storedVersion } from '../local/replica-state.ts'
-import { storedState } from '../refusals/rebuild.ts'
+import { stateOf, storedState } from '../refusals/rebuild.ts'
 import { leaveOut } from '../refusals/replay.ts'
 import { type Rebased, rebase, type Step } from './rebase.ts'
 
@@ -87,7 +87,8 @@ function rebased<S extends FieldSpecs>(
   const [seed] = splitSeed(copy.state.pending)
   const load = (actor = copy.drawActor()) =>
     copy.load([...stored.base, ...seed.map(({ bytes }) => bytes)], actor, copy.state.doc.incarnation)
-  const doc = load(stored.actor)
+  const repeated = passes.flat().flatMap(({ edit, relinked }) => (edit && !relinked ? edit : []))
+  const doc = load(copy.drawActor(stored.actor.id, repeated))
   const result = rebase({
     load,
     passes,
@@ -95,5 +96,6 @@ function rebased<S extends FieldSpecs>(
     rules: { isDiscarding, anchoring: anchoringIn(copy.schema) },
   })
   const edits = result.changes.map(({ bytes, edit }) => localChange(bytes, edit.order, 'made'))
-  return { state: edits.length === 0 ? stored : { ...stored, doc, pending: [...seed, ...edits] }, ...result }
+  if (edits.length === 0) return { state: stored, ...result }
+  return { state: stateOf(copy, stored.actor, stored.base, [...seed, ...edits], stored.position), ...result }
 }

@@ -120,6 +120,19 @@ it('an edit that cannot be converted is reported, and holds up no other', async 
   await expect.poll(() => statusOf(current)).toBe('won')
 })
 
+it('edits that are made again after a discard are still converted', async () => {
+  const { tab, doc } = await begin()
+  await load(client(url, 'ben'), third)
+  doc.change(({ rows }) => rows.create({ done: false }))
+  doc.change(({ rows }) => rows.create({ done: true }))
+  await tab.close()
+  const between = await load(origin.openTab(), second)
+  await until(() => between.status.refused === 2)
+  await between.refused.discard()
+  const current = await load(origin.openTab(), third)
+  await expect.poll(() => current.toJSON().rows).toMatchObject([{ status: 'open' }, { status: 'won' }])
+})
+
 it('the device with the refused edits finishes a migration that another has only begun', async () => {
   const { tab, doc } = await begin()
   const { incarnation } = handles.get(doc).replica.doc
