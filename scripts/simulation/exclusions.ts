@@ -21,7 +21,6 @@ interface Exclusion {
  * so a test reports an exclusion that is no longer needed.
  */
 export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'encrypted-document-gets-both-seeds': { features: ['encryption', 'changedSeed', 'seed'] },
   'migration-misses-an-edit-after-a-restore': { features: ['migrated', 'restore'] },
   'migration-misses-an-edit-after-damage': { features: ['migrated', 'damage'] },
 }

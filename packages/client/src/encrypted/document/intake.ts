@@ -10,11 +10,13 @@ import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import { ActorRecord } from './actor-record.ts'
 import type { Compactor } from './compactor.ts'
+import type { Dispatch } from './dispatch.ts'
 import type { Edits } from './edits.ts'
 import type { Inbox, Reading } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
 import type { Plaintext } from './plaintext.ts'
 import type { Refusals } from './refusals.ts'
+import { onStoredSeed } from './reseed.ts'
 
 interface IntakeParts<S extends FieldSpecs> {
   readonly options: ReplicaOptions<S>
@@ -26,6 +28,7 @@ interface IntakeParts<S extends FieldSpecs> {
   readonly compactor: Compactor<S>
   readonly refusals: Refusals<S>
   readonly edits: Edits<S>
+  readonly dispatch: Pick<Dispatch, 'draftSealer'>
   readonly membership: Membership | undefined
   readonly unconfirmed: object | undefined
   inBackground(task: Promise<unknown>): void
@@ -74,10 +77,27 @@ export class Intake<S extends FieldSpecs> {
     if (before !== this.#bridge.membership) this.#bridge.inBackground(this.#bridge.savePin())
 
     const isFilled = plaintext.isBlank && (added.length > 0 || inbox.state !== stateBefore)
-    if (isOtherLog) this.#rebuild(added)
+    const reseeded = this.#reseed()
+    if (reseeded || isOtherLog) this.#rebuild(reseeded ?? added)
     else if (isGivenUp || isFilled || this.#carrierActor !== carrier.doc.actor.id) this.#rebuild()
     else plaintext.apply(added.map(({ part }) => part))
     this.#nameIncarnation()
+  }
+
+  /** Returns the envelopes to show, if the drafts had another seed and have been replaced. */
+  #reseed(): Opened[] | undefined {
+    const { dispatch, edits, inbox, membership, options, outbox } = this.#bridge
+    if (inbox.drafts.size === 0 || inbox.state !== 'ready' || dispatch.draftSealer) return undefined
+    if (membership?.self?.role === 'reader' || outbox.unsealed.length > 0 || inbox.unsent.size > inbox.drafts.size)
+      return undefined
+    const { drafts = [], others = [] } = Object.groupBy(inbox.accepted, ({ id }) =>
+      inbox.drafts.has(id) ? 'drafts' : 'others',
+    )
+    const part = onStoredSeed(options, edits.seed, drafts, others)
+    if (!part) return undefined
+    for (const { id } of drafts) inbox.disown(id)
+    outbox.write(part, drafts)
+    return inbox.accepted.filter((envelope) => !drafts.includes(envelope))
   }
 
   /** Whether the log does not continue the one followed so far, so that the content shown must not move into it. */

@@ -6,13 +6,14 @@ import { fail } from '../errors.ts'
 import { pinContact } from '../identity/contacts.ts'
 import { continues, pinOf } from '../identity/pins.ts'
 import { online, refuseState, reread } from './connection.ts'
+import { privateIn, sharePrivateEdits } from './private-edits.ts'
 import type { DocumentEncryption } from './types.ts'
 
 export async function accept<S extends FieldSpecs>(
   bridge: Bridge<S>,
   { privateEdits, takeover: confirms }: Parameters<DocumentEncryption['accept']>[0] = {},
 ): Promise<void> {
-  const { inbox, outbox, keyring, carrier } = bridge
+  const { inbox, keyring, carrier } = bridge
   const shown = inbox.decision?.offer
   await online(bridge)
   // The invitation may still be on its way.
@@ -26,16 +27,16 @@ export async function accept<S extends FieldSpecs>(
   const { membership, inviter, takeover } = shown ?? inbox.decision?.offer ?? refuseState(bridge)
   if (takeover && confirms !== true)
     fail('ENCRYPTION_STATE', `${takeover.by.who} has taken over the document: pass \`takeover\` to accept that`)
-  if (inbox.state === 'conflict') {
-    const edits = inbox.accepted.filter(({ sender }) => membership.outside.has(sender.epoch))
-    if (privateEdits === 'discard') await discard(bridge, edits)
-    else if (privateEdits !== 'share') fail('ENCRYPTION_STATE', 'pass `privateEdits` to share or discard your edits')
-    else if (membership.self?.role === 'reader') fail('ENCRYPTION_STATE', 'a reader cannot share private edits')
-    else for (const envelope of edits) outbox.write(envelope.part, [envelope], membership.sealer)
+  const isConflict = inbox.state === 'conflict'
+  if (isConflict && privateEdits !== 'discard') {
+    if (privateEdits !== 'share') fail('ENCRYPTION_STATE', 'pass `privateEdits` to share or discard your edits')
+    if (membership.self?.role === 'reader') fail('ENCRYPTION_STATE', 'a reader cannot share private edits')
   }
   // A changed identity is accepted for this document only: replacing a pin takes a fingerprint.
   const pin = inviter && pinOf(keyring, inviter.who)
   if (inviter && (!pin || (!pin.isConfirmed && continues(inviter, pin)))) await pinContact(keyring, inviter)
+  if (isConflict && privateEdits === 'share') await sharePrivateEdits(bridge, membership)
+  else if (isConflict) await discard(bridge, privateIn(bridge, membership))
   // A later takeover needs a confirmation of its own.
   inbox.trust.follow(takeover?.node ?? membership.head, carrier.doc.incarnation)
   await reread(bridge)
