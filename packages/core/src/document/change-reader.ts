@@ -71,16 +71,21 @@ export class ChangeReader {
 
   /**
    * Returns an id that a change needs in a sequence, if a stand-in has reserved it without adding it there. A stand-in
-   * has only the placeholders that its author's edits need. Throws `CORE_DECODE_*`.
+   * has only the placeholders that its author's edits need, and comes with only the conversions that they need. For
+   * the id of a converted value, the counter is 0, because no version includes it. Throws `CORE_DECODE_*`.
    */
   missingId(record: ChangeRecord): Head | undefined {
-    let missing: Head | undefined
+    const site = this.#site
+    const [missing, brought] = [new Map<number, number>(), new Set<number>()]
+    this.#input.converts = (actor) => brought.add(actor)
     this.#input.needs = (sequence, id) => {
-      if (isAwaited(this.#site, id) && !this.#claim.has(id) && (sequence as Ordered<unknown>)[$.lacks](id))
-        missing = { actor: this.#site.actors.id(dotActor(id)), counter: dotCounter(id) }
+      const isDerived = site.isDerived(dotActor(id))
+      if ((isDerived || isAwaited(site, id)) && !this.#claim.has(id) && (sequence as Ordered<unknown>)[$.lacks](id))
+        missing.set(dotActor(id), isDerived ? 0 : dotCounter(id))
     }
     this.validate(record)
-    return missing
+    for (const [actor, counter] of missing) if (!brought.has(actor)) return { actor: site.actors.id(actor), counter }
+    return undefined
   }
 
   /** Applies the change from `open` atomically and returns its author's index. Throws `CORE_DECODE_*`. */

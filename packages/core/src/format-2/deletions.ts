@@ -88,11 +88,10 @@ export class Deletions {
   /** Returns what a purge may take. Placeholders are not among it, because their content may still arrive. */
   hidden(): MarkedRun[] {
     const { site } = this.#host[$.place]
+    const mayArrive = (id: number): boolean => isAwaited(site, id) || site.isDerived(dotActor(id))
     return this.#table()
       .all()
-      .filter(
-        (run) => hides(run.mark) && !isErased(run.mark) && !(isPlaceholder(run) && isAwaited(site, endOf(run) - 1)),
-      )
+      .filter((run) => hides(run.mark) && !isErased(run.mark) && !(isPlaceholder(run) && mayArrive(endOf(run) - 1)))
   }
 
   /** Marks those ids of a stand-in's row as placeholders that the host is about to add. */
@@ -106,10 +105,11 @@ export class Deletions {
 
   /** Returns the ids that are placeholders either here or in a received state, and elements in the other. */
   arrivals(there: Side, content: Side['content']): Arrival[] {
-    const { context, reserved } = this.#host[$.place].site
-    if (!reserved && !there.reserved) return []
+    const { site } = this.#host[$.place]
+    const { context, reserved } = site
+    if (!reserved && !there.reserved && !site.derived) return []
     const here = { order: this.#order(), marks: this.#table(), context, reserved, content }
-    return [...arrivalsIn(here, there), ...arrivalsIn(there, here)]
+    return [...arrivalsIn(site, here, there), ...arrivalsIn(site, there, here)]
   }
 
   /** Turns placeholders into elements. Those that somebody has deleted meanwhile stay hidden. */

@@ -173,9 +173,9 @@ function readMark(input: Decoder): Mark {
   return { counts, seconds }
 }
 
-/** A deleter must have made a change, or have a stand-in, because a snapshot lists no other actors. */
+/** A deleter must have made a change, have a stand-in or be derived, because a snapshot lists no other actors. */
 function checkDeleter(input: Decoder, actor: number): void {
   checkMentioned(input, actor, 1)
-  if (input.context?.has(packDot(actor, 1)) === false && !input.reserved?.prefix(actor))
+  if (input.context?.has(packDot(actor, 1)) === false && !input.reserved?.prefix(actor) && !input.site.isDerived(actor))
     input.reader.invalid('unknown id')
 }

@@ -108,6 +108,8 @@ export class Decoder<S extends Site = Site> implements Frame {
   declare reserved: CausalContext | undefined
   /** Called with the ids that a change needs in each sequence. @internal */
   declare needs?: (sequence: object, id: number) => void
+  /** Called with the derived actors whose lists and texts the change brings. @internal */
+  declare converts?: (actor: number) => void
   declare time: number
   declare author: number | undefined
   declare ownLast: number

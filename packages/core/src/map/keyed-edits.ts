@@ -308,6 +308,7 @@ export abstract class KeyedEdits extends KeyedValues {
     else if (does === 'reappear') this[$.pasteKey](key, needs as ContainerCopy)
     else if (does === 'order') this.#reorder(key, needs[0] as number[])
     else if (does === 'disappear') this.#disappear(key, needs[0] as number, needs[2])
+    else if (does === 'convert') this.#convert(key, needs[0] as number, needs[1] as JsonValue)
     else this.observer?.revert?.(inverse)
   }
 
@@ -366,7 +367,21 @@ export abstract class KeyedEdits extends KeyedValues {
    */
   #disappear(key: string, tag: number, converted: JsonValue | undefined): void {
     const container = this[$.findTyped](key, tag)
-    if (converted !== undefined && !isSameJson(container?.toJSON(), converted)) return
-    if (container && !this.#isKept(container) && !this.observer?.keeps?.(key)) this[$.removeChild](container)
+    if (!container) return
+    const isEdited = converted !== undefined && !isSameJson(container.toJSON(), converted)
+    if (!isEdited && !this.#isKept(container) && !this.observer?.keeps?.(key)) this[$.removeChild](container)
+    else if (converted !== undefined) noteInverse(this, 'convert', key, tag, converted)
+  }
+
+  /** Redoes a conversion whose container stayed for another user's edit. That user's undo may have hidden it since. */
+  #convert(key: string, tag: number, converted: JsonValue): void {
+    const hidden = this[hiddenChild](key, tag)
+    if (hidden && isSameJson(this.plain.value(key), converted) && isSameJson(hidden.toJSON(), converted)) {
+      this[$.touch]()
+      this[$.removeKey](key, tags.lww)
+      lock(hidden)
+      unrecorded(this, () => hidden[$.touch]())
+    }
+    noteInverse(this, 'disappear', key, tag, true, converted)
   }
 }

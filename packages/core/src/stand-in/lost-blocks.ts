@@ -6,7 +6,6 @@ import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Head } from '../document/change.ts'
 import type { Container } from '../kernel/container.ts'
-import { formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import type { Target } from '../kernel/repetition.ts'
 import { SELF, type Site } from '../kernel/site.ts'
@@ -18,7 +17,7 @@ import { unitAt } from '../rich/units.ts'
 import { shortName } from '../types/new-ids.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
-import { Outline } from './outline.ts'
+import { containerAt, Outline } from './outline.ts'
 
 interface Loss {
   /** The site of the outlines. Its actor writes the marks. */
@@ -30,8 +29,7 @@ interface Loss {
 export function lostBlockMarks(container: Container, edited: Outline, loss: Loss): Outline {
   const marks = new Outline(edited.step, edited.tag)
   for (const [name, child] of edited.children) {
-    const step = typeof child.step === 'number' ? formatElementId(loss.site, child.step) : child.step
-    const inner = child.children.size > 0 && container[$.childAt]?.(step, child.tag)
+    const inner = child.children.size > 0 && containerAt(container, child, loss.site)
     if (inner) marks.children.set(name, lostBlockMarks(inner, child, loss))
   }
   if (edited.tag === tags.struct) markBlocks(container as unknown as Target, marks, loss)

@@ -1,16 +1,20 @@
-/** The structure of a change without its content: which containers it edits, and which ids and dots it names. */
-import { packDot } from '../causality/dot.ts'
+/** The structure of a change without its own content: which containers it edits, and which ids and dots it names. */
+import { dotActor, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { Reader } from '../codec/reader.ts'
 import type { Change } from '../document/change.ts'
 import { readRows } from '../format-2/mark-codec.ts'
-import type { Range } from '../format-2/marks.ts'
+import type { Content, Range } from '../format-2/marks.ts'
 import { Decoder } from '../kernel/codec.ts'
+import type { Container } from '../kernel/container.ts'
 import { readDot } from '../kernel/dots.ts'
+import { formatElementId } from '../kernel/lists/element-id.ts'
 import { readMoves } from '../kernel/lists/move-codec.ts'
 import { Moves } from '../kernel/lists/moves.ts'
+import { readOriginals } from '../kernel/lists/revocable.ts'
 import { readEntries } from '../kernel/lists/run-block.ts'
-import { type Run, readIds } from '../kernel/lists/runs.ts'
+import { firstDot, type Ids, type Run, readIds } from '../kernel/lists/runs.ts'
+import * as $ from '../kernel/members.ts'
 import { hasExtension, partKey } from '../kernel/parts.ts'
 import { readRegister } from '../kernel/registers/register-block.ts'
 import { readWrites, writesOf } from '../kernel/registers/writes-delta.ts'
@@ -19,6 +23,12 @@ import * as limits from '../limits.ts'
 import { readers } from '../renaming/sequences.ts'
 import { isRegister } from '../types/registers.ts'
 import * as tags from '../types/tag-numbers.ts'
+
+/** A converted string or array, or a member of a converted object. A stand-in has no content for it. */
+export interface Original extends Range {
+  readonly key?: string
+  readonly content: Content | JsonValue | undefined
+}
 
 /** The edit of one container. A plain value of a map counts as a register under its key. */
 export class Outline {
@@ -30,6 +40,10 @@ export class Outline {
   runs: readonly Run[] = []
   /** Those of them that are visible elements. */
   elements: readonly Range[] = []
+  /** What it gains from converted values, under derived dots. */
+  originals: readonly Original[] = []
+  /** The ids that a list or text purges. */
+  purged: readonly Ids[] = []
   /** Whether a register is written, or a container under a key is marked as present. */
   isWritten = false
   /** The dots of such writes that are removed. */
@@ -58,6 +72,11 @@ export class Outline {
 }
 
 export const emptyOutline = (): Outline => new Outline('', tags.struct)
+
+/** Returns the container that a child outline edits. @param site that of the outline. */
+export function containerAt(parent: Container, { step, tag }: Outline, site: Site): Container | undefined {
+  return parent[$.childAt]?.(typeof step === 'number' ? formatElementId(site, step) : step, tag)
+}
 
 const EVERY_DOT = { has: () => true, covers: () => true }
 
@@ -115,7 +134,12 @@ class OutlineReader {
 
   #map(outline: Outline): void {
     const plain = readWrites(this.#input)
-    const keys = writesOf(plain).map(({ key }) => key)
+    const isDerived = ({ write }: { write: { dot: number } }) => this.#input.site.isDerived(dotActor(write.dot))
+    const writes = writesOf(plain)
+    outline.originals = writes
+      .filter(isDerived)
+      .map(({ key, write }) => ({ first: write.dot, count: 1, key, content: write.value }))
+    const keys = writes.filter((each) => !isDerived(each)).map(({ key }) => key)
     for (const key of keys) outline.child(key, tags.lww).isWritten = true
     for (const { key, dots } of plain.removed) outline.child(key, tags.lww).removed = [...dots]
     this.#children(outline, (child) => {
@@ -142,7 +166,7 @@ class OutlineReader {
   #runs(outline: Outline): void {
     const readContent = readers[outline.tag] as (typeof readers)[number]
     outline.runs = readEntries(this.#input, readContent).map(({ run }) => run)
-    readIds(this.#input)
+    outline.purged = readIds(this.#input)
     readEntries(this.#input, readContent)
   }
 
@@ -153,6 +177,11 @@ class OutlineReader {
       for (const move of readMoves(this.#input).moves) moves.add(move)
       this.#children(outline, (child) => this.body(child))
     }
+    const readContent = readers[outline.tag] as (typeof readers)[number]
+    const originals = readOriginals(this.#input, (count) =>
+      this.#isStandIn ? undefined : readContent(this.#input, count),
+    )
+    outline.originals = originals.map(({ run, content }) => ({ first: firstDot(run), count: run.count, content }))
     outline.elements = this.#isStandIn ? readRows(this.#input, () => '') : elementsOf(outline.runs, moves)
   }
 }

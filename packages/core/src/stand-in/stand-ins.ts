@@ -1,5 +1,6 @@
 /** Lets edits keep their bytes although changes before them are lost. See DESIGN.md. */
 import type { ActorId } from '../causality/actor.ts'
+import { dotActor, dotCounter } from '../causality/dot.ts'
 import { HybridClock } from '../causality/hybrid-clock.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import type { BareDoc } from '../document/bare-doc.ts'
@@ -7,13 +8,22 @@ import { type ChangeHeader, type Head, lastOf, openChange } from '../document/ch
 import { rewriteChange } from '../document/restamp.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { Encoder } from '../kernel/codec.ts'
+import { sourceOf } from '../kernel/derived.ts'
 import { KIND_CHANGE, kindIn } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { Site } from '../kernel/site.ts'
 import { isRegister } from '../types/registers.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { dropCopyMarkers } from './copy-markers.ts'
+import {
+  completeOriginals,
+  type IsSaved,
+  noteHandedOver,
+  noteWritten,
+  plainRemovals,
+  savedConversions,
+} from './conversions.ts'
 import { lostBlockMarks } from './lost-blocks.ts'
+import { dropMarkers } from './markers.ts'
 import { emptyOutline, Outline, outlineOf } from './outline.ts'
 import { writeOutline } from './write-outline.ts'
 
@@ -35,13 +45,14 @@ export function standIns<S extends FieldSpecs>(
   author: ActorId,
 ): Uint8Array[][] {
   const chain = new Chain(author)
+  const { site } = chain
+  const { root } = doc[$.replica]
   const steps = changes.map(({ bytes, isLost }) => {
     const change = openChange(bytes)
-    return { isLost, header: change.header, outline: outlineOf(change, chain.site) }
+    return { isLost, change, header: change.header, outline: outlineOf(change, site) }
   })
   const lastEdit = steps.findLastIndex(({ isLost }) => !isLost)
-  const [edited, replaced] = [emptyOutline(), emptyOutline()]
-  for (const { outline, isLost } of steps) if (!isLost) unite(edited, outline)
+  const needed = steps.slice(0, lastEdit + 1)
   // A server that accepts the time of the edits accepts that of their stand-ins.
   const timeMicros = steps.find(({ isLost }) => !isLost)?.header.timeMicros ?? 0
   const firsts = new Map(steps.toReversed().map((step) => [step.header.actor, step]))
@@ -50,23 +61,43 @@ export function standIns<S extends FieldSpecs>(
     if (step === undefined || counter < step.header.first) return undefined
     return step.isLost ? 'lost' : 'edit'
   }
+  const isSaved = (dot: number): boolean => {
+    const source = sourceOf(site, dot)
+    return originOf({ actor: site.actors.id(dotActor(source)), counter: dotCounter(source) }) !== 'lost'
+  }
+  completeOriginals(
+    doc,
+    needed.filter(({ isLost }) => isLost),
+    site,
+  )
+  const [edited, replaced, converted] = [emptyOutline(), emptyOutline(), emptyOutline()]
+  // Only the edits after a lost change need parts of it.
+  const parts = new Map<Outline, readonly [conversions: Outline, placeholders: Outline]>()
+  for (const { outline, isLost } of needed.toReversed()) {
+    if (isLost)
+      parts.set(outline, [savedConversions(outline, edited, isSaved), placeholdersOf(outline, edited, isSaved, true)])
+    else unite(edited, outline)
+  }
   return steps.map(({ isLost, header, outline }, i) => {
     const { incarnation, actor, first, standsFor } = header
     if (i > lastEdit) return []
     if (!isLost) {
       const due = emptyOutline()
       noteDue(outline, replaced, due)
-      const marks = i === lastEdit ? [lostBlockMarks(doc[$.replica].root, edited, { site: chain.site, originOf })] : []
+      noteHandedOver(outline, converted, due)
+      const marks = i === lastEdit ? [lostBlockMarks(root, edited, { site, originOf })] : []
       return [due, ...marks].filter(prune).map((each) => chain.add({ incarnation, timeMicros, deps: [] }, each))
     }
     unite(replaced, outline)
     const deps = first > 1 ? [...header.deps, { actor, counter: first - 1 }] : header.deps
     const link = { incarnation, timeMicros, deps }
-    const placeholders = placeholdersOf(outline, edited, true)
-    dropCopyMarkers(doc[$.replica].root, placeholders, chain.site)
+    const [conversions, placeholders] = parts.get(outline) as [Outline, Outline]
+    const made = prune(conversions) ? [chain.add(link, conversions)] : []
+    noteWritten(conversions, converted, site.last)
+    dropMarkers(root, placeholders, site)
     // The ids in a lost stand-in are those of another actor, so it takes two.
-    const inner = standsFor ? [chain.add({ ...link, standsFor }, placeholders)] : []
-    return [...inner, chain.add({ ...link, standsFor: endOf(header) }, standsFor ? emptyOutline() : placeholders)]
+    if (standsFor) made.push(chain.add({ ...link, standsFor }, placeholders))
+    return [...made, chain.add({ ...link, standsFor: endOf(header) }, standsFor ? emptyOutline() : placeholders)]
   })
 }
 
@@ -81,20 +112,24 @@ function unite(target: Outline, source: Outline): void {
 /** Drops the containers without ids, removals or values. Returns whether anything is left. */
 function prune(outline: Outline): boolean {
   for (const [name, child] of outline.children) if (!prune(child)) outline.children.delete(name)
-  return outline.children.size + outline.runs.length + outline.removed.length > 0 || outline.value !== undefined
+  const { children, runs, originals, removed, value } = outline
+  return children.size + runs.length + originals.length + removed.length > 0 || value !== undefined
 }
 
 /**
  * Returns the ids that a lost change has added to the edited containers. Keys are content, so it names no others. All
  * fields of an edited record count, because one may refer to the ids of another, as the formats of a rich text do.
  */
-function placeholdersOf(lost: Outline, edited: Outline | undefined, isRoot = false): Outline {
+function placeholdersOf(lost: Outline, edited: Outline | undefined, isSaved: IsSaved, isRoot = false): Outline {
   const kept = new Outline(lost.step, lost.tag)
   kept.runs = lost.runs
   kept.elements = lost.elements
+  kept.originals = lost.originals
+    .filter(({ first, key, content }) => key === undefined && (content === undefined || !isSaved(first)))
+    .map(({ first, count }) => ({ first, count, content: undefined }))
   for (const [name, child] of lost.children) {
     const there = edited?.children.get(name)
-    if (there || (lost.tag === tags.struct && !isRoot)) kept.children.set(name, placeholdersOf(child, there))
+    if (there || (lost.tag === tags.struct && !isRoot)) kept.children.set(name, placeholdersOf(child, there, isSaved))
   }
   if (isRoot) prune(kept)
   return kept
@@ -117,6 +152,8 @@ function noteDue(edit: Outline, replaced: Outline, due: Outline): void {
   for (const [name, child] of edit.children) {
     const former = replaced.children.get(name)
     if (former) noteDue(child, former, due.child(child.step, child.tag))
+    // The container may have replaced a plain value.
+    if (child.isWritten && plainRemovals(replaced, child).length > 0) take(replaced.child(child.step, tags.lww))
     if (!replaces(child)) continue
     // A key may have had a value of another type.
     if (isKeyed) for (const each of replaced.children.values()) if (each.step === child.step) take(each)

@@ -1,15 +1,17 @@
 /** Encodes an outline as the body of a change whose only dot is the last one of the site. */
 import type { JsonValue } from '../codec/json.ts'
 import { writeRows } from '../format-2/mark-codec.ts'
-import { deletedOnce } from '../format-2/marks.ts'
+import { type Content, deletedOnce } from '../format-2/marks.ts'
 import type { Encoder } from '../kernel/codec.ts'
-import { writeDot, writeDots } from '../kernel/dots.ts'
-import { writeColumns } from '../kernel/lists/runs.ts'
+import { dotOrder, writeDot, writeDots } from '../kernel/dots.ts'
+import { beginOriginal } from '../kernel/lists/revocable.ts'
+import { writeColumns, writeIds } from '../kernel/lists/runs.ts'
 import { beginPart, endPart } from '../kernel/parts.ts'
 import { writeRegister } from '../kernel/registers/register-block.ts'
 import { Stamps } from '../kernel/registers/stamps.ts'
 import { writeWrites } from '../kernel/registers/write-block.ts'
 import { SELF } from '../kernel/site.ts'
+import { writeContent } from '../renaming/sequences.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
 import { isRegister } from '../types/registers.ts'
 import * as tags from '../types/tag-numbers.ts'
@@ -43,10 +45,14 @@ function writeChildren(out: Encoder, children: readonly Outline[], write: typeof
 function writeMap(out: Encoder, outline: Outline, children: readonly Outline[]): void {
   const { writer } = out
   const plain = children.filter(({ tag }) => tag === tags.lww)
-  const written = plain.filter(({ value }) => value !== undefined)
+  const own = plain.flatMap(({ step, value }) =>
+    value === undefined ? [] : { first: out.site.last, key: step, content: value },
+  )
+  const order = dotOrder(out)
+  const written = [...own, ...outline.originals].sort((a, b) => order(a.first, b.first))
   const table = new Stamps()
-  const stamps = new Int32Array(written.length).fill(table.add(out.site.last, 0, undefined))
-  const [keys, values] = [written.map(({ step }) => `${step}`), written.map(({ value }) => value as JsonValue)]
+  const stamps = Int32Array.from(written, ({ first }) => table.add(first, 0, undefined))
+  const [keys, values] = [written.map(({ key }) => `${key}`), written.map(({ content }) => content as JsonValue)]
   // Times are relative to that of the change.
   writeWrites(out, { keys, stamps, table, values }, 0)
   const removals = plain.filter(({ removed }) => removed.length > 0)
@@ -70,13 +76,14 @@ function writeMap(out: Encoder, outline: Outline, children: readonly Outline[]):
 const EMPTY_BYTES: Readonly<Record<number, number>> = { [tags.gcounter]: 1, [tags.pncounter]: 2, [tags.orset]: 2 }
 
 function writeSlot(out: Encoder, slot: Outline): void {
-  writeRegister(out, [], slot.removed, undefined)
+  const writes = slot.isWritten ? [{ dot: out.site.last, time: 0, by: undefined, value: null }] : []
+  writeRegister(out, writes, slot.removed, 0)
   if (slot.tag in EMPTY_BYTES) out.writer.append(new Uint8Array(EMPTY_BYTES[slot.tag] as number))
   else if (!isRegister(slot.tag)) writeOutline(out, slot)
 }
 
 /** The slots of a tree have no content, so they need not be hidden. */
-function writeRuns(out: Encoder, { tag, runs }: Outline): void {
+function writeRuns(out: Encoder, { tag, runs, purged }: Outline): void {
   const { writer } = out
   const columns = new RunColumns()
   for (const { actor, counter, count, deleted, placement } of runs) {
@@ -86,8 +93,9 @@ function writeRuns(out: Encoder, { tag, runs }: Outline): void {
   writer.varint(runs.length === 0 ? 0 : columns.shown + 1)
   if (runs.length > 0 && tag === tags.text) writer.string('')
   if (runs.length > 0) writeColumns(out, columns)
-  // No deleted ids, and no waiting ones.
-  writer.append(new Uint8Array(2))
+  writeIds(out, purged)
+  // No waiting ids.
+  writer.byte(0)
 }
 
 function writeList(out: Encoder, outline: Outline, children: readonly Outline[]): void {
@@ -96,6 +104,10 @@ function writeList(out: Encoder, outline: Outline, children: readonly Outline[])
     // No moves, and no deleted elements among them.
     out.writer.append(new Uint8Array(2))
     writeChildren(out, children, writeOutline)
+  }
+  for (const { first, count, content } of outline.originals) {
+    beginOriginal(out, first, count)
+    if (content !== undefined) writeContent(out, outline.tag === tags.text, [content as Content])
   }
   const rows = outline.elements.map(({ first, count }) => ({
     first,

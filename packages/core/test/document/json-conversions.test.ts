@@ -88,6 +88,24 @@ describe.each(transfers)('by %s', (by) => {
       expect(merged()).toEqual(both)
     })
 
+    test('merge, and either author can redo first', () => {
+      const { ann, ben, merged } = edited()
+      merged()
+      for (const user of [ben, ann]) {
+        user.undo()
+        merged()
+      }
+      ben.redo()
+      expect(merged()).toEqual(onlySecond)
+      ann.redo()
+      expect(merged()).toEqual(both)
+      for (const user of [ann, ben]) {
+        user.undo()
+        merged()
+      }
+      expect(merged()).toEqual(value)
+    })
+
     test('merge if one is undone before they meet', () => {
       const { ann, merged } = edited()
       ann.undo()
@@ -123,6 +141,18 @@ describe.each(transfers)('by %s', (by) => {
     for (const user of [ann, ben]) user.edit(({ data }) => data.text(['it']).append('!'))
     expect(merged()).toBe('ab!!')
   })
+})
+
+test('a value that one change writes, converts and writes again is converted anew', () => {
+  const { ann, merged } = holding(0)
+  ann.edit(({ data }) => {
+    data.set(['it'], 'ab')
+    data.text(['it']).delete(0, 1)
+    data.delete(['it'])
+    data.set(['it'], 'ab')
+  })
+  ann.edit(({ data }) => data.text(['it']).append('!'))
+  expect(merged()).toBe('ab!')
 })
 
 test('undo goes back beyond a conversion', () => {

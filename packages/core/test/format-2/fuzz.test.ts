@@ -7,10 +7,8 @@ import { testActor } from '../fuzz/actors.ts'
 import { fuzz, hex, refusal, type Target } from '../fuzz/harness.ts'
 import { schema } from './board.ts'
 
-const vectors = JSON.parse(readFileSync(new URL('../golden/format-2.golden.json', import.meta.url), 'utf8')) as Record<
-  'name' | 'change' | 'snapshot',
-  string
->[]
+const vectorsIn = (file: string): Partial<Record<'change' | 'part' | 'snapshot', string>>[] =>
+  JSON.parse(readFileSync(new URL(`../golden/${file}.golden.json`, import.meta.url), 'utf8'))
 const bytesOf = (text = ''): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'))
 
 function withChecksum(snapshot: Uint8Array): Uint8Array {
@@ -40,14 +38,15 @@ function receiver(before: Uint8Array, forge: (bytes: Uint8Array) => Uint8Array):
   }
 }
 
-test.each([1, 3, 5, 6, 9, 10, 19])(
-  'damaged vector %i is refused without effect, or leaves a working document',
-  (index) => {
-    const before = bytesOf(vectors[index - 1]?.snapshot)
-    for (const name of ['change', 'snapshot'] as const) {
-      const open = () => receiver(before, name === 'snapshot' ? withChecksum : (bytes) => bytes)
-      const { refused, taken } = fuzz({ name, corpus: [bytesOf(vectors[index]?.[name])], open }, index)
-      expect(Math.min(refused, taken)).toBeGreaterThan(0)
-    }
-  },
-)
+test.each([
+  ...[1, 3, 5, 6, 9, 10, 19, 23, 24, 25].map((index) => ['format-2', index] as const),
+  ...[1, 4, 7, 8, 12].map((index) => ['stand-ins', index] as const),
+])('damaged vector of %s %i is refused without effect, or leaves a working document', (file, index) => {
+  const vectors = vectorsIn(file)
+  const before = bytesOf(vectors[index - 1]?.snapshot)
+  for (const name of [file === 'stand-ins' ? 'part' : 'change', 'snapshot'] as const) {
+    const open = () => receiver(before, name === 'snapshot' ? withChecksum : (bytes) => bytes)
+    const { refused, taken } = fuzz({ name, corpus: [bytesOf(vectors[index]?.[name])], open }, index)
+    expect(Math.min(refused, taken)).toBeGreaterThan(0)
+  }
+})

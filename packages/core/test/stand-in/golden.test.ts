@@ -1,8 +1,8 @@
 /** The vectors of stand-ins in docs/protocol/format-2.md. `JOINERY_UPDATE_GOLDEN=1` writes them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { Doc, type JsonValue } from '../../src/index.ts'
-import { holders, roof, schema } from '../format-2/board.ts'
+import { Doc, type JsonValue, type OrMap } from '../../src/index.ts'
+import { holders, type Root, roof, schema } from '../format-2/board.ts'
 import { team } from '../format-2/users.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { withoutOthers } from './losing.ts'
@@ -15,9 +15,13 @@ interface Vector {
   readonly value: JsonValue
 }
 
-/** The first content, Ben's edit with what he sends before it, and at last Ann's change. */
+/** The first content, Ben's edit with what he sends before it, and Ann's change. Then the same for converted values. */
 function parts(): Uint8Array[] {
-  const { ann, ben } = team(schema, (root) => [root.notes.append('ab'), root.status.set('old'), holders.list.add(root)])
+  const { ann, ben, cem, sync } = team(schema, (root) => [
+    root.notes.append('ab'),
+    root.status.set('old'),
+    holders.list.add(root),
+  ])
   const [start, version] = [ben.doc.snapshot(), ben.doc.version()]
   ann.edit(({ notes, status, list, tree }) => {
     notes.insert(1, 'XYZ')
@@ -35,7 +39,25 @@ function parts(): Uint8Array[] {
     tree.create({ title: 'Door' })
   })
   const { sent, lost } = withoutOthers(ben.doc, version)
-  return [start, ...sent, ...lost]
+  sync()
+  const plain = cem.edit(({ data }) => {
+    data.set(['saved'], 0)
+    const map = cem.doc.find(['data']) as OrMap
+    map.setLww('saved', { n: 1, s: 'ab', list: [1, [2]] })
+  })
+  ann.receive(cem)
+  const saved = cem.doc.version()
+  ann.edit(({ data }) => data.set(['lost'], 'cd'))
+  const append = ({ data }: Root, typed: string) => [
+    data.text(['saved', 's']).append(typed),
+    data.push(['saved', 'list', 1], typed),
+    data.text(['lost']).append(typed),
+  ]
+  ann.edit((root) => append(root, 'X'))
+  cem.receive(ann)
+  cem.edit((root) => append(root, '1'))
+  const converted = withoutOthers(cem.doc, saved)
+  return [start, ...sent, ...lost, plain as Uint8Array, ...converted.sent, ...converted.lost]
 }
 
 function vectorsOf(all: readonly Uint8Array[]): Vector[] {

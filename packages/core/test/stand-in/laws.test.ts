@@ -5,6 +5,7 @@ import { Doc, defineSchema, purge, readBundle, type Spec } from '../../src/index
 import { team, type User } from '../format-2/users.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { holders, type Kind, leaves } from '../undo/kinds.ts'
+import { converted, words } from './kinds.ts'
 import { withoutOthers } from './losing.ts'
 
 type Player = User<{ value: Spec }>
@@ -17,7 +18,7 @@ function play(kind: Kind, seed: number): void {
   const edit = ({ value }: { value: unknown }) => {
     for (let left = random.below(3); left >= 0; left -= 1) kind.edit(value, editor)
   }
-  const { ann, ben, cem, sync } = team(schema, edit)
+  const { ann, ben, cem, sync } = team(schema, (root) => [kind.begin?.(root.value), edit(root)])
   const load = (parts: readonly Uint8Array[], name = 'reader') => Doc.load(parts, { schema, actor: testActor(name, 9) })
   const read = (doc: Player['doc']) => JSON.stringify(kind.read(doc.root.value))
   const act = (user: Player) => {
@@ -74,12 +75,15 @@ function play(kind: Kind, seed: number): void {
 const nested = (inner: readonly Kind[]): Kind[] => holders.flatMap((holder) => inner.map(holder))
 
 test.each([
-  ['each type', leaves],
-  ['each type in each other', nested(leaves)],
-  ['three levels', nested(nested(leaves))],
-])('%s: edits keep their meaning behind stand-ins', (_, kinds) => {
+  ['each type', leaves, 1],
+  ['each type in each other', nested(leaves), 1],
+  ['three levels', nested(nested(leaves)), 1],
+  ['converted values', [converted], 1 / 4],
+  ['replaced words', [words], 1 / 2],
+  ['both in other types', nested([converted, words]), 1 / 4],
+])('%s: edits keep their meaning behind stand-ins', (_, kinds, share) => {
   const order = seededRandom(historySeed).shuffle(kinds)
-  for (let run = 0; run < historyRuns; run += 1) {
+  for (let run = 0; run < share * historyRuns; run += 1) {
     const kind = order[run % order.length] as Kind
     try {
       play(kind, historySeed + run)

@@ -1,13 +1,25 @@
 /** What Ben's edits mean without Ann's change, and what others learn of that change. */
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { isReadyFor } from '../../src/document/bare-doc.ts'
-import { Doc, defineSchema, type Fields, orMap, readChangeRecord, richText, text } from '../../src/index.ts'
+import {
+  Doc,
+  defineSchema,
+  type Fields,
+  type Json,
+  type JsonValue,
+  orMap,
+  purge,
+  readChangeRecord,
+  richText,
+  text,
+} from '../../src/index.ts'
 import { fields, holders, roof } from '../format-2/board.ts'
 import { team } from '../format-2/users.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { jsonIn } from './kinds.ts'
 import { withoutOthers } from './losing.ts'
 
-const schema = defineSchema({ ...fields, texts: orMap(text()), grid: richText(), figure: richText() })
+const schema = defineSchema({ ...fields, texts: orMap(text()), grid: richText(), figure: richText(), values: orMap() })
 type Edit = (root: Fields<typeof schema.fields>) => unknown
 
 const paragraph = (text: string) => ({ type: 'paragraph', content: [{ type: 'text', text }] })
@@ -15,6 +27,7 @@ const row = (text: string) => ({ type: 'table_row', content: [{ type: 'table_cel
 const table = (...rows: string[]) => ({ type: 'table', content: rows.map(row) })
 const page = <Block>(...content: Block[]) => ({ type: 'doc' as const, content })
 const rule = { type: 'horizontal_rule' }
+const plain = { string: 'abc', array: [1, { a: 1 }, [2]], object: { a: 1, s: 'abc', t: 'abc' } }
 const load = (...parts: Uint8Array[]) => Doc.load(parts, { schema, actor: testActor('reader') })
 
 function lose(byAnn: Edit, ...byBen: Edit[]) {
@@ -23,6 +36,7 @@ function lose(byAnn: Edit, ...byBen: Edit[]) {
     root.status.set('old')
     root.data.set(['key'], 0)
     root.data.set(['items'], [1, 2])
+    for (const [key, value] of Object.entries(plain)) root.values.setLww(key, value)
     root.grid.set(page(table('10')))
     root.figure.set(page<typeof rule>(rule, paragraph('two')))
     for (const { add } of Object.values(holders)) add(root)
@@ -146,4 +160,184 @@ test('an author loads a state that has stand-ins for her unsaved change, but can
   const options = { schema, actor: ann.doc.actor }
   expect(`${Doc.load([saved.snapshot(), ...lost], options).root.notes}`).toBe('one twoAb')
   expect(() => Doc.load(saved.snapshot(), options).change(({ notes }) => notes.append('x'))).toThrow('new actor')
+})
+
+type JsonEdit = (data: Json) => unknown
+const inJson =
+  (edit: JsonEdit): Edit =>
+  ({ values }) =>
+    edit(jsonIn(values))
+
+const conversions: [string, keyof typeof plain, byAnn: JsonEdit, byBen: JsonEdit, JsonValue][] = [
+  [
+    'a string',
+    'string',
+    (data) => [data.text(['string']).delete(0, 1), data.text(['string']).append('secret')],
+    (data) => [data.text(['string']).delete(0, 1), data.text(['string']).insert(2, '!')],
+    'ac!',
+  ],
+  [
+    'an array',
+    'array',
+    (data) => [data.set(['array', 1], 'secret'), data.push(['array', 2], 'secret')],
+    (data) => data.move(['array'], 0, 2),
+    [{ a: 1 }, [2], 1],
+  ],
+  [
+    'an object',
+    'object',
+    (data) => [data.set(['object', 'a'], 'secret'), data.set(['object', 'secret'], 1)],
+    (data) => data.delete(['object', 't']),
+    { a: 1, s: 'abc' },
+  ],
+  [
+    'strings in an object',
+    'object',
+    (data) => ['s', 't'].map((key) => data.text(['object', key]).append('secret')),
+    (data) => data.text(['object', 's']).insert(1, '!'),
+    { a: 1, s: 'a!bc', t: 'abc' },
+  ],
+]
+
+describe.each(conversions)('a lost change has converted %s', (_, key, byAnn, byBen, expected) => {
+  const lost = () => lose(inJson(byAnn), inJson(byBen))
+
+  test('an edit applies to the saved value', () => {
+    const { saved, sent } = lost()
+    expect([saved.root.values.toJSON()[key], saved.root.values.conflicts(key)]).toEqual([expected, []])
+    for (const bytes of sent) expect(Buffer.from(bytes).includes('secret')).toBe(false)
+  })
+
+  test('the value stays if the edit is refused', () => {
+    const { start, sent } = lost()
+    expect(load(start, ...sent.slice(0, -2)).root.values.toJSON()[key]).toEqual(plain[key])
+  })
+
+  test('somebody else may convert it too', () => {
+    const { cem, saved } = lost()
+    saved.apply(cem.edit(inJson(byAnn)) ?? expect.fail())
+    cem.doc.apply(saved.snapshot())
+    cem.undo()
+    expect(cem.doc.root.values.toJSON()[key]).toEqual(expected)
+  })
+})
+
+test('an own conversion does not bring the lost deletion of a member into effect', () => {
+  const { ann, ben, start, version } = lose(({ notes }) => notes.append('A'))
+  ann.edit(inJson((data) => data.delete(['object', 'a'])))
+  ben.edit(inJson((data) => data.set(['object', 'b'], 2)))
+  ben.receive(ann)
+  ben.edit(inJson((data) => data.delete(['object', 't'])))
+  const { sent } = withoutOthers(ben.doc, version)
+  expect(load(start, ...sent).root.values.toJSON().object).toEqual({ a: 1, b: 2, s: 'abc' })
+})
+
+test('a converted value that is lost itself is not sent, and may arrive later', () => {
+  const { ann, ben, start, version } = lose(({ values }) =>
+    values.setLww('new', { s: 'secret', list: ['secret', ['secret']], secret: 1 }),
+  )
+  ann.edit(inJson((data) => [data.text(['new', 's']).append('A'), data.push(['new', 'list'], 'A')]))
+  ben.receive(ann)
+  ben.edit(inJson((data) => [data.text(['new', 's']).insert(3, 'b'), data.insert(['new', 'list'], 1, 'b')]))
+  ben.edit(inJson((data) => data.text(['new', 's']).delete(0, 1)))
+  const { sent, lost } = withoutOthers(ben.doc, version)
+  const saved = load(start, ...sent)
+  saved.change((root) => purge(root))
+  expect(saved.root.values.toJSON().new).toEqual({ s: 'b', list: ['b'] })
+  for (const bytes of sent) expect(Buffer.from(bytes).includes('secret')).toBe(false)
+  const [snapshot, whole] = [saved.snapshot(), ben.doc.snapshot()]
+  const options = { schema, actor: testActor('late') }
+  for (const parts of [
+    [snapshot, ...lost],
+    [snapshot, whole],
+    [whole, snapshot],
+  ])
+    expect(Doc.load(parts, options).toJSON()).toEqual(ben.doc.toJSON())
+})
+
+test('a deleted container does not return with the value that a lost change has converted', () => {
+  const { ann, ben, sync } = team(
+    schema,
+    inJson((data) => data.text(['it']).append('old')),
+  )
+  ann.edit(inJson((data) => [data.delete(['it']), data.set(['it'], 'new')]))
+  sync()
+  const [start, version] = [ben.doc.snapshot(), ben.doc.version()]
+  ann.edit(inJson((data) => data.text(['it']).append('A')))
+  ben.receive(ann)
+  ben.edit(inJson((data) => data.text(['it']).append('b')))
+  expect(load(start, ...withoutOthers(ben.doc, version).sent).root.values.toJSON().it).toBe('newb')
+})
+
+test("a third author's edit waits for a converted value that only it needs", () => {
+  const { ben, cem, saved, version, lost } = lose(
+    inJson((data) => data.text(['string']).append('A')),
+    ({ notes }) => notes.append('b'),
+  )
+  cem.receive(ben)
+  const edit = cem.edit(inJson((data) => data.text(['string']).delete(0, 1))) ?? expect.fail()
+  for (const [parts, expected] of [
+    [lost, 'bcA'],
+    [[ben.doc.snapshot()], 'bcA'],
+    [withoutOthers(cem.doc, version).made, 'bc'],
+  ] as const) {
+    const doc = load(saved.snapshot())
+    expect(doc.apply(edit)).toMatchObject({ changed: false, waiting: 1 })
+    for (const bytes of parts) doc.apply(bytes)
+    expect(doc.root.values.toJSON().string).toBe(expected)
+  }
+})
+
+describe('a lost change has replaced a word', () => {
+  const replace =
+    (word: string): Edit =>
+    ({ notes }) =>
+      notes.set(`one ${word}`)
+
+  /** Ben has replaced the word too, before he receives Ann's change and makes an edit. */
+  function rivals(word: string, edit: Edit) {
+    const { ann, ben, start, version } = lose(({ status }) => status.set('hers'))
+    ann.edit(replace('six'))
+    ben.edit(replace(word))
+    ben.receive(ann)
+    ben.edit(edit)
+    const { sent, lost } = withoutOthers(ben.doc, version)
+    const saved = load(start, ...sent)
+    expect(load(saved.snapshot(), ...lost).toJSON(), 'after a late arrival').toEqual(ben.doc.toJSON())
+    return `${saved.root.notes}`
+  }
+
+  test.each<[string, string, Edit, string]>([
+    ['an equal word shows', 'six', ({ notes }) => notes.insert(0, '>'), '>one six'],
+    ['another word shows', 'ten', ({ notes }) => notes.insert(0, '>'), '>one ten'],
+    ['typing continues an equal word', 'six', ({ notes }) => notes.append('ty'), 'one sixty'],
+    ['an equal word stays deleted', 'six', ({ notes }) => notes.delete(4, 3), 'one '],
+  ])('%s', (_, word, edit, expected) => {
+    expect(
+      rivals(word, edit)
+        .replace(/ ?two ?/, ' ')
+        .trim(),
+    ).toBe(expected.trim())
+  })
+
+  test('its replacement stays apart from the word that returns', () => {
+    const { saved } = lose(replace('six'), replace('ten'))
+    expect(`${saved.root.notes}`.split(' ').sort()).toEqual(['one', 'ten', 'two'])
+  })
+})
+
+test('a space between two replacements stays, although a lost change has deleted it', () => {
+  const { ann, ben, sync } = team(schema, ({ notes }) => notes.set('red'))
+  ann.edit(({ notes }) => notes.set('tan'))
+  ben.edit(({ notes }) => notes.set('blue'))
+  expect(sync().notes).toBe('tan blue')
+  const [start, version] = [ben.doc.snapshot(), ben.doc.version()]
+  ann.edit(({ notes }) => notes.delete(3, 1))
+  ben.receive(ann)
+  ben.edit(({ notes }) => notes.append('!'))
+  const { sent, lost } = withoutOthers(ben.doc, version)
+  expect([sent, [...sent, ...lost]].map((parts) => `${load(start, ...parts).root.notes}`)).toEqual([
+    'tan blue!',
+    'tanblue!',
+  ])
 })

@@ -35,24 +35,26 @@ export interface Editor extends SeededRandom {
 export interface Kind {
   readonly name: string
   readonly spec: Spec
+  /** Writes the content that a history begins with. */
+  begin?(handle: unknown): void
   edit(handle: unknown, editor: Editor): void
   read(handle: unknown): unknown
 }
 
-function kind<H>(name: string, spec: Spec<H>, read: (at: H) => unknown, edits: Edit<H>[]): Kind {
+export function kind<H>(name: string, spec: Spec<H>, read: (at: H) => unknown, edits: Edit<H>[]): Kind {
   return { name, spec, read, edit: (handle, e) => pick(e, edits)?.(handle as H, e) }
 }
 
-type Edit<H> = (at: H, editor: Editor) => unknown
+export type Edit<H> = (at: H, editor: Editor) => unknown
 
-const pick = <T>(random: SeededRandom, items: readonly T[]): T | undefined => items[random.below(items.length)]
+export const pick = <T>(random: SeededRandom, items: readonly T[]): T | undefined => items[random.below(items.length)]
 const asJson = (at: { toJSON(): unknown }): unknown => at.toJSON()
 const key = (e: Editor): string => `k${e.below(3)}`
 const rarely =
   <H>(edit: Edit<H>): Edit<H> =>
   (at, e) =>
     e.below(4) === 0 && edit(at, e)
-const thrice = <H>(edit: Edit<H>): Edit<H>[] => [edit, edit, edit]
+export const thrice = <H>(edit: Edit<H>): Edit<H>[] => [edit, edit, edit]
 const ifAny =
   <H extends { readonly length: number }>(edit: (at: H, index: number, editor: Editor) => unknown): Edit<H> =>
   (at, e) =>
@@ -64,7 +66,7 @@ function randomJson(e: Editor, depth = 0): JsonValue {
   return shape === 0 ? e.token() : shape === 1 ? items : Object.fromEntries(items.map((item) => [key(e), item]))
 }
 
-function placesIn(value: JsonValue, path: Path = []): (readonly [Path, JsonValue])[] {
+export function placesIn(value: JsonValue, path: Path = []): (readonly [Path, JsonValue])[] {
   const members = typeof value === 'object' && value !== null ? Object.entries(value) : []
   const step = (name: string): string | number => (Array.isArray(value) ? Number(name) : name)
   return [[path, value], ...members.flatMap(([name, member]) => placesIn(member, [...path, step(name)]))]

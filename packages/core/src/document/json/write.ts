@@ -9,6 +9,7 @@ import { haveOtherIds } from '../../kernel/lists/match-elements.ts'
 import { writeElements } from '../../kernel/lists/write-elements.ts'
 import * as $ from '../../kernel/members.ts'
 import { isReproducible } from '../../kernel/reproducible.ts'
+import { isPrivate } from '../../kernel/seen.ts'
 import type { Spec } from '../../kernel/spec.ts'
 import type { KeyWrite, OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
@@ -45,12 +46,18 @@ export function replaceMember<C extends Container>(map: OrMap, key: string, spec
   return made
 }
 
-/** Whether conversions get derived dots. Seeds and migrations copy the value instead: their bytes must not change. */
-const derives = (map: OrMap): boolean => map[$.place].site.format === 2 && !isReproducible(map)
+/**
+ * Whether a conversion gets derived dots. Seeds and migrations copy the value instead: their bytes must not change. So
+ * does the change that has written the value, because it may write another one with the same dot.
+ */
+function derives(map: OrMap, key: string): boolean {
+  const { site } = map[$.place]
+  return site.format === 2 && !isReproducible(map) && !isPrivate(site, map[$.presences].plain.winner(key)?.dot ?? 0)
+}
 
 /** Converts a plain string under a key into a text. */
 export function unfoldText(map: OrMap, key: string, value: string): Text {
-  if (derives(map)) return convertMember(map, key, TEXT)
+  if (derives(map, key)) return convertMember(map, key, TEXT)
   const made = replaceMember(map, key, TEXT)
   made.insert(0, value)
   return made
@@ -59,7 +66,7 @@ export function unfoldText(map: OrMap, key: string, value: string): Text {
 /** Converts an object or array that was written as one value into a container whose parts can be edited. */
 export function unfold(parent: OrMap | Rga, step: string | number, value: JsonObject | JsonArray): Container {
   if (isList(parent)) return assign(parent, step as number, value) as Container
-  if (derives(parent)) return at(parent, step, () => convertMember(parent, `${step}`, specFor(value)))
+  if (derives(parent, `${step}`)) return at(parent, step, () => convertMember(parent, `${step}`, specFor(value)))
   const { timeMicros, replica } = parent.writes(`${step}`)[0] as KeyWrite
   const made = replaceMember(parent, `${step}`, specFor(value))
   if (isArray(value)) insertAll(made as Rga, 0, value)
@@ -74,7 +81,7 @@ export function unfold(parent: OrMap | Rga, step: string | number, value: JsonOb
 /** Whether a plain array that replaces another stays one value: a tuple, or an array that its author had not seen. */
 function staysWhole(map: OrMap, key: string, before: JsonArray, after: JsonArray): boolean {
   const isTuple = before.length === after.length && [...before, ...after].every(isScalar)
-  return isTuple || !derives(map) || !sawValue(map, key)
+  return isTuple || !derives(map, key) || !sawValue(map, key)
 }
 
 export function writeMember(map: OrMap, key: string, value: JsonValue): void {

@@ -15,6 +15,7 @@ import { type Content, clip, endOf, type MarkedRun, type Range } from '../../for
 import type { Arrival } from '../../format-2/placeholders.ts'
 import { fromRows } from '../../format-2/state-rows.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
+import type * as codec from '../codec.ts'
 import type { Decoder, Encoder } from '../container.ts'
 import type { Apply } from '../contract.ts'
 import { writeDot } from '../dots.ts'
@@ -46,6 +47,27 @@ const originalOf = <C>(ids: Ids, content: C): Entry<C> => ({
   run: { ...ids, deleted: false, placement: ROOT, offset: 0 },
   content,
 })
+
+/** Writes the ids of a converted value. Its content follows, except in a stand-in. */
+export function beginOriginal(out: codec.Encoder, first: number, count: number): void {
+  out.writer.byte(ORIGINAL)
+  writeDot(out, first)
+  out.writer.varint(count)
+}
+
+/** Reads the converted values at the start of an extension. Throws `CORE_DECODE_*`. */
+export function readOriginals<C>(input: codec.Decoder, readContent: (count: number) => C): Entry<C>[] {
+  const { reader } = input
+  let originals: Entry<C>[] = NOTHING_YET
+  while (!input.context && hasExtension(input) && reader.bytes[reader.at] === ORIGINAL) {
+    reader.byte()
+    const ids = readIdRun(input)
+    if (!input.site.isDerived(ids.actor)) reader.invalid('unknown id')
+    input.converts?.(ids.actor)
+    originals = added(originals, originalOf(ids, readContent(ids.count)))
+  }
+  return originals
+}
 
 export abstract class Revocable<C extends Content> extends Ordered<C> {
   /** Undefined until the first revocable deletion. @internal */
@@ -83,7 +105,20 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
     this[$.touch]()
     const original = originalOf({ actor: dotActor(first), counter: dotCounter(first), count: content.length }, content)
     this.#originals = added(this.#originals, original)
+    this.#joinOriginal(original)
+  }
+
+  #joinOriginal(original: Entry<C>): void {
+    const { run, content } = original
     this[$.integrate](original)
+    this[$.deletions]?.reveal({ first: firstDot(run), count: run.count, content })
+  }
+
+  /** Adds placeholders for a converted value that is lost. */
+  #reserveOriginal({ run, content }: Entry<C>): void {
+    if (this[$.sequence].has(run.actor, run.counter)) return
+    this[$.openDeletions]().reserve({ first: firstDot(run), count: run.count })
+    this[$.integrate]({ run: { ...run, deleted: true }, content })
   }
 
   /** Writes the extension of a delta. @internal */
@@ -94,24 +129,10 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
 
   #writeOriginals(out: Encoder): void {
     for (const { run, content } of this.#originals) {
-      out.writer.byte(ORIGINAL)
-      writeDot(out, packDot(run.actor, run.counter))
-      out.writer.varint(run.count)
+      beginOriginal(out, firstDot(run), run.count)
       this[$.writeContent](out, [{ content, from: 0, count: run.count }])
     }
     this.#originals = NOTHING_YET
-  }
-
-  #readOriginals(input: Decoder): Entry<C>[] {
-    const { reader } = input
-    let originals: Entry<C>[] = NOTHING_YET
-    while (!input.context && hasExtension(input) && reader.bytes[reader.at] === ORIGINAL) {
-      reader.byte()
-      const ids = readIdRun(input)
-      if (!input.site.isDerived(ids.actor)) reader.invalid('unknown id')
-      originals = added(originals, originalOf(ids, this[$.readContent](input, ids.count)))
-    }
-    return originals
   }
 
   /** Inside a deleted record, a reset is part of purging or replacing that record. @internal */
@@ -148,8 +169,11 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
 
   /** Reads the extension. The result merges it together with the body, which `apply` merges. @internal */
   protected [$.readDeletions](input: Decoder, apply: Apply, isOpening = false): Apply {
-    const originals = this.#readOriginals(input)
-    const rows = hasExtension(input) ? readRows(input, (count) => this[$.readContent](input, count)) : []
+    const isExtended = hasExtension(input)
+    const originals = isExtended
+      ? readOriginals(input, (count) => (input.reserved ? undefined : this[$.readContent](input, count)) as C)
+      : []
+    const rows = isExtended ? readRows(input, (count) => this[$.readContent](input, count)) : []
     return input.context
       ? this.#joinState(input, rows, apply, isOpening)
       : this.#joinDelta(input, originals, rows, apply)
@@ -160,12 +184,13 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
     if (input.needs) for (const row of rows) input.needs(this, endOf(row) - 1)
     if (input.reserved) {
       return () => {
+        for (const original of originals) this.#reserveOriginal(original)
         for (const row of rows) this[$.openDeletions]().reserve(row)
         apply()
       }
     }
     return () => {
-      for (const original of originals) this[$.integrate](original)
+      for (const original of originals) this.#joinOriginal(original)
       for (const row of rows) this[$.uncover]?.(row)
       for (const row of rows) this[$.openDeletions]().joinRow(row, input)
       this.#delta = input
