@@ -144,13 +144,14 @@ export function noteWritten(conversions: Outline, converted: Outline, dot: numbe
 }
 
 /**
- * Moves those removals to `due` where an edit reaches the container. From then on, the edits alone decide whether it is
- * present: they cannot remove a write that they have not seen.
+ * The changes that follow cannot remove such a write, because they have not seen it. This moves its removal to `due`
+ * if an edit removes the container, and to `spare` if the edit marks the container as present itself.
  */
-export function noteHandedOver(edit: Outline, converted: Outline, due: Outline): void {
-  due.removed.push(...converted.removed.splice(0))
+export function noteHandedOver(edit: Outline, converted: Outline, due: Outline, spare: Outline): void {
+  const target = edit.isWritten ? spare : due
+  target.removed.push(...converted.removed.splice(0))
   for (const [name, child] of edit.children) {
     const there = converted.children.get(name)
-    if (there) noteHandedOver(child, there, due.child(child.step, child.tag))
+    if (there) noteHandedOver(child, there, due.child(child.step, child.tag), spare.child(child.step, child.tag))
   }
 }

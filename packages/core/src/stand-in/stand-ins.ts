@@ -78,21 +78,26 @@ export function standIns<S extends FieldSpecs>(
       parts.set(outline, [savedConversions(outline, edited, isSaved), placeholdersOf(outline, edited, isSaved, true)])
     else unite(edited, outline)
   }
+  let spare = emptyOutline()
   return steps.map(({ isLost, header, outline }, i) => {
     const { incarnation, actor, first, standsFor } = header
-    if (i > lastEdit) return []
+    const due = spare
+    spare = emptyOutline()
+    const write = (...all: Outline[]) =>
+      all.filter(prune).map((each) => chain.add({ incarnation, timeMicros, deps: [] }, each))
+    if (i > lastEdit) return write(due)
     if (!isLost) {
-      const due = emptyOutline()
       noteDue(outline, replaced, due)
-      noteHandedOver(outline, converted, due)
+      noteHandedOver(outline, converted, due, spare)
       const marks = i === lastEdit ? [lostBlockMarks(root, edited, { site, originOf })] : []
-      return [due, ...marks].filter(prune).map((each) => chain.add({ incarnation, timeMicros, deps: [] }, each))
+      return write(due, ...marks)
     }
     unite(replaced, outline)
     const deps = first > 1 ? [...header.deps, { actor, counter: first - 1 }] : header.deps
     const link = { incarnation, timeMicros, deps }
     const [conversions, placeholders] = parts.get(outline) as [Outline, Outline]
-    const made = prune(conversions) ? [chain.add(link, conversions)] : []
+    const made = write(due)
+    if (prune(conversions)) made.push(chain.add(link, conversions))
     noteWritten(conversions, converted, site.last)
     dropMarkers(root, placeholders, site)
     // The ids in a lost stand-in are those of another actor, so it takes two.

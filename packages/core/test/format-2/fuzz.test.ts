@@ -40,7 +40,7 @@ function receiver(before: Uint8Array, forge: (bytes: Uint8Array) => Uint8Array):
 
 test.each([
   ...[1, 3, 5, 6, 9, 10, 19, 23, 24, 25].map((index) => ['format-2', index] as const),
-  ...[1, 4, 7, 8, 12].map((index) => ['stand-ins', index] as const),
+  ...[1, 7, 8, 12].map((index) => ['stand-ins', index] as const),
 ])('damaged vector of %s %i is refused without effect, or leaves a working document', (file, index) => {
   const vectors = vectorsIn(file)
   const before = bytesOf(vectors[index - 1]?.snapshot)

@@ -210,7 +210,16 @@ describe.each(conversions)('a lost change has converted %s', (_, key, byAnn, byB
 
   test('the value stays if the edit is refused', () => {
     const { start, sent } = lost()
-    expect(load(start, ...sent.slice(0, -2)).root.values.toJSON()[key]).toEqual(plain[key])
+    for (const i of sent.keys()) expect(load(start, ...sent.slice(0, i)).root.values.toJSON()[key]).toEqual(plain[key])
+  })
+
+  test('a later edit can delete it', () => {
+    const { saved } = lose(
+      inJson(byAnn),
+      inJson(byBen),
+      inJson((data) => data.delete([key])),
+    )
+    expect(saved.root.values.has(key)).toBe(false)
   })
 
   test('somebody else may convert it too', () => {
