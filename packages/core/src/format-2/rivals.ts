@@ -63,8 +63,8 @@ export class Rivals {
   #hasRivals = false
   /** The content of each covered unit. */
   readonly #covered = new Map<number, string>()
-  /** The pairs that the last `refresh` covered. */
-  readonly #coveredPairs = new Set<number>()
+  /** The pairs that the last `refresh` covered, with their units. */
+  readonly #coveredPairs = new Map<number, readonly number[]>()
   /** The changed ids whose groups have not been looked up yet. */
   readonly #changed: number[] = []
   /** The groups whose texts may have changed. */
@@ -287,11 +287,13 @@ export class Rivals {
       const words = this.#words(group)
       if (site.open && !isWritten && words.some(({ units }) => units.some((unit) => isPending(site, unit)))) continue
       const hidden = toCover(words)
-      for (const pair of group) this.#coveredPairs.delete(pair)
-      for (const { pair } of hidden) this.#coveredPairs.add(pair)
-      for (const word of words) {
-        if (hidden.includes(word)) this.#cover(word.units.filter((unit) => !this.#covered.has(unit)))
-        else this.#show(word.units.filter((unit) => this.#covered.has(unit)))
+      for (const pair of group) {
+        const units = hidden.find((word) => word.pair === pair)?.units
+        // A word that is no longer plain lists only its beginning, so its former units are shown.
+        if (units) this.#cover(units.filter((unit) => !this.#covered.has(unit)))
+        else this.#show(this.#coveredPairs.get(pair)?.filter((unit) => this.#covered.has(unit)) ?? [])
+        if (units) this.#coveredPairs.set(pair, units)
+        else this.#coveredPairs.delete(pair)
       }
       this.#stale.delete(group)
     }

@@ -49,6 +49,15 @@ describe.each(transfers)('by %s', (by) => {
     }
   })
 
+  test('a covered word shows whole after somebody has replaced a letter in it', () => {
+    const { ann, ben, cem, sync } = holding('a teh b')
+    for (const user of [ann, ben]) user.edit(({ notes }) => notes.set('a the b'))
+    ann.receive(ben, by)
+    cem.receive(ben, by)
+    cem.edit(({ notes }) => [notes.delete(3, 1), insertTyped(notes, 3, 'i')])
+    expect(sync().notes).toBe('a the tie b')
+  })
+
   test('equal corrections show once if the word was typed in pieces', () => {
     for (const [, first] of corrections) {
       const { ann, ben, cem, sync } = holding('a h b')
