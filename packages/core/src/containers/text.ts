@@ -38,7 +38,7 @@ function joinsWord(target: Text, position: number, source: Text, [from, end]: re
 export class Text extends TextContent {
   /** Undefined while the text has no separators. */
   #spacing: Spacing | undefined
-  /** The units that the delta being merged has given a deleted left child. */
+  /** The units that the delta being merged has given a deleted left child, and the separators that it hides. */
   #parents: number[] = NOTHING_YET
   /** The last unit that was deleted locally, until the next insertion. */
   #deleted: number | undefined
@@ -80,6 +80,13 @@ export class Text extends TextContent {
     this.#spacing?.rivals.changed(packDot(ids.actor, ids.counter))
     const { parentActor, parentCounter, side } = this[$.sequence].placementOf(ids.actor, ids.counter)
     if (side === LEFT) this.#parents = added(this.#parents, packDot(parentActor, parentCounter))
+  }
+
+  /** A change that arrives after its stand-in hides its separators again. Each is the last id of a run. @internal */
+  protected override [$.joinDeleted](actor: number, counter: number, count: number): void {
+    super[$.joinDeleted](actor, counter, count)
+    const last = packDot(actor, counter + count - 1)
+    if (this.#spacing?.has(last)) this.#parents = added(this.#parents, last)
   }
 
   /** @internal */

@@ -350,3 +350,16 @@ test('a space between two replacements stays, although a lost change has deleted
     'tanblue!',
   ])
 })
+
+test('a space that an edit has pinned beside a lost word stays when that word arrives', () => {
+  const { ann, ben, saved, lost } = lose(
+    ({ notes }) => notes.set('one six'),
+    ({ notes }) => notes.append('ty'),
+  )
+  ben.doc = load(saved.snapshot())
+  const position = `${saved.root.notes}`.indexOf(' ', 4)
+  ben.edit(({ notes }) => notes.delete(position + 1, notes.length - position - 1))
+  ann.receive(ben, 'snapshots')
+  for (const bytes of lost) ben.doc.apply(bytes)
+  expect(ben.doc.toJSON()).toEqual(ann.doc.toJSON())
+})
