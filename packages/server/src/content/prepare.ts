@@ -1,8 +1,9 @@
 /** Preloads the data that a request's operations need, because `doc.change()` is synchronous. */
 import type { Doc, JsonValue } from '@joinery/core'
-import { spend, spendOnJson } from '@joinery/core/internal'
+import { spend, spendOnJson, withBudget } from '@joinery/core/internal'
 import { mapErrors } from '@joinery/sync/internal'
 import { documentAt } from '../api/earlier-version.ts'
+import { requestBudget } from '../api/request-budget.ts'
 import { documentAttributes } from '../documents/attributes.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import type { Declared } from '../documents/declared.ts'
@@ -28,7 +29,7 @@ export interface Prepared extends AuthorView {
   readonly earlier: Doc | undefined
 }
 
-interface Sources extends Pick<ServiceContext, 'hooks' | 'store' | 'nowMs'>, ConverterSource {
+interface Sources extends Pick<ServiceContext, 'hooks' | 'limits' | 'store' | 'nowMs'>, ConverterSource {
   readonly pasts: PastStates
   readonly branches: Branches
 }
@@ -41,8 +42,12 @@ export async function prepare(
 ): Promise<Prepared> {
   const { ops } = request
   const named = namedVersion(existing, request)
+  const { version } = existing.head
+  // The request's budget is charged only until the first `await`.
+  mapErrors(() => spendOnEdits(ops, (named ?? version) < version))
   const since = named ?? (await datedVersion(sources, existing, request))
-  mapErrors(() => spendOnEdits(ops, since < existing.head.version))
+  if (named === undefined && since < version)
+    withBudget(requestBudget(sources.limits), () => mapErrors(() => spendOnEdits(ops, true)))
   const view = await authorView(sources, existing, since, request)
   return {
     ...view,
