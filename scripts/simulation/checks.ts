@@ -11,18 +11,15 @@ import type { Page } from './world/page.ts'
 import { MIGRATED } from './world/schema.ts'
 import { OUTSIDER, type World } from './world/world.ts'
 
-export async function check(world: World, tolerated: readonly string[]): Promise<void> {
+export async function check(world: World): Promise<void> {
   const witness = await settle(world)
   world.server.auditor.check(world.ledger)
   checkRefusals(world)
-  judge(world.ledger, world.placesOf(witness.doc.root), tolerated)
+  judge(world.ledger, world.placesOf(witness.doc.root))
   checkMigration(world, witness)
   if (world.features.has('lists')) await checkLists(world)
-  for (const checkAccess of [checkFiles, checkGrants, checkSecrecy, checkFormerDevices]) {
-    await checkAccess(world, witness).catch((error: unknown) => {
-      if (!(error instanceof Violation && tolerated.includes(error.kind))) throw error
-    })
-  }
+  for (const checkAccess of [checkFiles, checkGrants, checkSecrecy, checkFormerDevices])
+    await checkAccess(world, witness)
   await checkStorage(world, linesOf(world, witness))
 }
 

@@ -10,31 +10,16 @@ const incompatible: readonly (readonly Feature[])[] = [
   ['encryption', 'jointCreation'],
 ]
 
-interface Exclusion {
-  readonly features: readonly Feature[]
-  /** If set, seeds do pick the combination, and only these kinds of violation are ignored. */
-  readonly tolerates?: readonly string[]
-}
-
 /**
  * Combinations with known faults, which seeds avoid. Each is named after a history in the corpus that must still fail,
  * so a test reports an exclusion that is no longer needed.
  */
-export const exclusions: Readonly<Record<string, Exclusion>> = {
-  'migration-misses-an-edit-after-a-restore': { features: ['migrated', 'restore'] },
-  'migration-misses-an-edit-after-damage': { features: ['migrated', 'damage'] },
+export const exclusions: Readonly<Record<string, readonly Feature[]>> = {
+  'migration-misses-an-edit-after-a-restore': ['migrated', 'restore'],
+  'migration-misses-an-edit-after-damage': ['migrated', 'damage'],
 }
 
-function applyingTo(present: readonly Feature[]): Exclusion[] {
+export function areCompatible(present: readonly Feature[]): boolean {
   const isPresent = (feature: Feature) => present.includes(feature)
-  const all: Exclusion[] = [...incompatible.map((features) => ({ features })), ...Object.values(exclusions)]
-  return all.filter(({ features }) => features.every(isPresent))
-}
-
-export function areCompatible(features: readonly Feature[]): boolean {
-  return applyingTo(features).every(({ tolerates }) => tolerates !== undefined)
-}
-
-export function toleratedWith(features: readonly Feature[]): string[] {
-  return applyingTo(features).flatMap(({ tolerates }) => tolerates ?? [])
+  return ![...incompatible, ...Object.values(exclusions)].some((features) => features.every(isPresent))
 }

@@ -109,8 +109,6 @@ export interface History {
   readonly seed: number
   readonly features: readonly Feature[]
   readonly steps: readonly Step[]
-  /** Reports even the violations that an exclusion tolerates. */
-  readonly isStrict?: boolean
 }
 
 export const choose = <Item>(items: readonly Item[], choice: number): Item | undefined => items[choice % items.length]

@@ -1,6 +1,5 @@
 import { actions, isAllowed } from './actions.ts'
 import { check } from './checks.ts'
-import { toleratedWith } from './exclusions.ts'
 import { choose, type History } from './history.ts'
 import { Violation } from './oracle/judge.ts'
 import { Stuck, scheduler } from './runtime/scheduler.ts'
@@ -14,7 +13,7 @@ export interface Outcome {
   readonly log: readonly string[]
 }
 
-export async function play({ seed, features, steps, isStrict }: History): Promise<Outcome> {
+export async function play({ seed, features, steps }: History): Promise<Outcome> {
   scheduler.reset(seed)
   const world = new World(new Set(features))
   const [log, errors]: [string[], unknown[]] = [[], []]
@@ -29,7 +28,7 @@ export async function play({ seed, features, steps, isStrict }: History): Promis
       log.push(`${who} ${step.action}${typeof effect === 'string' ? ` ${effect}` : ''}, then ${step.waitMs} ms`)
       await scheduler.pass(step.waitMs)
     }
-    await check(world, isStrict ? [] : toleratedWith(features))
+    await check(world)
   } catch (error) {
     onError(error)
   } finally {

@@ -12,23 +12,20 @@ export class Violation extends Error {
   }
 }
 
-export function judge(ledger: Ledger, document: readonly Content[], tolerated: readonly string[]): void {
+export function judge(ledger: Ledger, document: readonly Content[]): void {
   const found = new Set<Mark>()
   for (const content of document) {
     for (const mark of content.marks) {
-      const kind = found.has(mark) ? doublingOf(ledger, mark, content) : faultOf(ledger, mark, content)
-      if (kind !== undefined && !tolerated.includes(kind)) throw new Violation(kind, `${mark} in ${format(content)}`)
+      const kind = found.has(mark) ? 'doubled' : faultOf(ledger, mark, content)
+      if (kind !== undefined) throw new Violation(kind, `${mark} in ${format(content)}`)
       found.add(mark)
     }
   }
   for (const [mark, intention] of ledger.intentions) {
     // If the mark's record is gone, the record's own mark decides whether that is right.
     const content = document.find((each) => nameOf(each) === nameOf(intention.target))
-    if (content !== undefined && !found.has(mark) && mustStay(intention)) {
-      const kind = lossIn(ledger, content)
-      const message = `${mark} of ${intention.edit.author} is missing from ${format(content)}`
-      if (!tolerated.includes(kind)) throw new Violation(kind, message)
-    }
+    if (content !== undefined && !found.has(mark) && mustStay(intention))
+      throw new Violation('lost', `${mark} of ${intention.edit.author} is missing from ${format(content)}`)
     if (ledger.hasPurged && !found.has(mark) && wasEditedLast(intention))
       throw new Violation('lost', `the record ${mark} is missing, although it was edited after its last removal`)
   }
@@ -40,35 +37,14 @@ function wasEditedLast({ edit, target, events }: Intention): boolean {
   return target.keepsEdited === true && !edit.isExcused && last?.effect === 'edit' && !last.edit.isExcused
 }
 
-/** A second copy has a kind of its own if the mark or its record was removed, or if its edit may have been repeated. */
-function doublingOf({ intentions }: Ledger, mark: Mark, { path: [, record = ''] }: Content): string {
-  const wasRemoved = (each: Mark) => intentions.get(each)?.events.some(({ effect }) => effect === 'remove')
-  if (wasRemoved(mark) || wasRemoved(record)) return 'doubled-after-removal'
-  return intentions.get(mark)?.edit.mayBeRepeated ? 'doubled-by-repetition' : 'doubled'
-}
-
-/** A removed record that is back without its content counts as revived. */
-function lossIn({ intentions }: Ledger, { path: [, name = ''] }: Content): string {
-  const record = intentions.get(name)
-  const last = record?.events.findLast(({ effect }) => effect === 'remove' || effect === 'restore')
-  return record && last?.effect === 'remove' ? qualified('revived', record.edit, [last.edit]) : 'lost'
-}
-
 function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefined {
   const intention = ledger.intentions.get(mark)
   if (intention === undefined) return 'invented'
   if (intention.edit.isForbidden) return 'unauthorized'
   if (nameOf(intention.target) !== nameOf(content)) return 'misplaced'
-  const removals = bindingRemovals(ledger, intention)
-  if (removals.length > 0) return qualified('revived', intention.edit, removals)
+  if (bindingRemovals(ledger, intention).length > 0) return 'revived'
   const passed = content.kind === 'sequence' ? passedMarks(ledger, mark, intention.target, content) : []
-  const others = passed.map((other) => ledger.intentions.get(other)?.edit)
-  return passed.length > 0 ? qualified('reordered', intention.edit, others) : undefined
-}
-
-/** Gives a fault between edits a kind of its own if a repetition can explain it. */
-function qualified(kind: string, edit: Edit, others: readonly (Edit | undefined)[]): string {
-  return edit.mayBeRepeated || others.every((other) => other?.mayBeRepeated) ? `${kind}-by-repetition` : kind
+  return passed.length > 0 ? 'reordered' : undefined
 }
 
 /** Returns the marks that are on another side of a mark than when it was written, unless one of them was moved. */

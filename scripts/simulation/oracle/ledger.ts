@@ -11,8 +11,6 @@ export class Edit {
   isSaved = false
   /** The edit was refused, or lost its last certain copy. It may or may not have an effect. */
   isExcused = false
-  /** Its device replaced the document while the edit was unsaved, and may have repeated it with other ids. */
-  mayBeRepeated = false
   /** Its device had been removed, and all others knew that. It must have no effect. */
   isForbidden = false
   /** The removed devices that must not be able to read it. */

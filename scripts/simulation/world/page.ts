@@ -73,10 +73,6 @@ export class Page {
     this.lists = features.has('lists') ? openLists(this.client) : []
     this.doc = this.client.open(options.id, schema, options.opening)
     this.doc.onStatus(() => this.#noteStatus())
-    this.doc.subscribe(({ origin }) => {
-      if (origin !== 'reset') return
-      for (const edit of options.ledger.editsOf(device.name)) edit.mayBeRepeated ||= !edit.isSaved
-    })
   }
 
   get isEditable(): boolean {
