@@ -29,6 +29,9 @@ import { entryAttributes, entryOf, type Moment } from './entries.ts'
 import { requestBudget } from './request-budget.ts'
 import { recordChanges } from './value-changes.ts'
 
+/** A caller's clock counts as right if it is behind by less than this. */
+const DELAY_MS_MAX = 5_000
+
 export interface WriterOptions extends ServiceContext {
   readonly gate: Gate
   readonly content: Content
@@ -113,9 +116,11 @@ export class Writer {
     return withBudget(requestBudget(this.#options.limits), () => put(this.#moment(request)))
   }
 
-  /** Returns a function that converts a time of the caller's clock to the server's. The delay counts as skew. */
+  /** Returns a function that converts a time of the caller's clock to the server's. */
   #clockOf({ sentAtMs }: Pick<PutRequest, 'sentAtMs'>): (ms: number) => number {
-    const skewMs = sentAtMs === undefined ? 0 : this.#options.nowMs() - sentAtMs
+    const apartMs = sentAtMs === undefined ? 0 : this.#options.nowMs() - sentAtMs
+    // Correcting for the request's own delay would let its writes beat ones that were made just after them.
+    const skewMs = apartMs >= 0 && apartMs < DELAY_MS_MAX ? 0 : apartMs
     return (ms) => Math.max(1, ms + skewMs)
   }
 

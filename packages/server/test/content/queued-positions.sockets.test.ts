@@ -8,7 +8,7 @@ import { startPeople } from '../live/people.ts'
 
 async function start(field: JsonValue) {
   const { url, call, sync } = await startPeople()
-  const line = { requestsLeft: 0, losesResponses: false }
+  const line = { requestsLeft: 0, losesResponses: false, delayMs: 0 }
   const client = await createHttpClient({
     url,
     tenant: 'acme',
@@ -18,6 +18,7 @@ async function start(field: JsonValue) {
     host: { nowMs: Date.now, random: () => 0, setTimer: () => () => {} },
     async fetch(to, init) {
       if (init.method !== 'GET' && line.requestsLeft-- <= 0) throw new Error('offline')
+      await expect.poll(Date.now).toBeGreaterThanOrEqual(Date.now() + line.delayMs)
       const response = await fetch(to, init as RequestInit)
       if (line.losesResponses) throw new Error('offline')
       return response
@@ -206,12 +207,13 @@ test.each<[string, Operation[], number, number]>([
   ['an inserted record', [insert(0, card('own'))], 0, 2],
   ['an appended record', [remove(0), { path: ['f'], of: 'rga', type: 'create', values: card('own') }], 2, 0],
 ])('a write to %s wins, and one to its neighbour keeps its time', async (_, earlier, own, neighbour) => {
-  const { push, send, other, stored } = await start(cards('a', 'b', 'c'))
+  const { push, send, other, stored, line } = await start(cards('a', 'b', 'c'))
   const rename = (index: number, set: string) => ({ path: ['f', index, 'title'], of: 'lww', set })
   for (const op of [...earlier, rename(own, 'renamed'), rename(neighbour, 'earlier')]) await push(op)
   const pushedMs = Date.now()
   await expect.poll(Date.now).toBeGreaterThan(pushedMs + 1)
   await other(rename(1, 'later'))
+  line.delayMs = 100
   await send(3)
   const value = await stored()
   expect([value[own].title, value[neighbour].title]).toEqual(['renamed', 'later'])
