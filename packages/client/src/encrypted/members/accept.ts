@@ -5,8 +5,8 @@ import type { Bridge } from '../document/bridge.ts'
 import { fail } from '../errors.ts'
 import { pinContact } from '../identity/contacts.ts'
 import { continues, pinOf } from '../identity/pins.ts'
+import type { Membership } from '../keys/membership.ts'
 import { online, refuseState, reread } from './connection.ts'
-import { privateIn, sharePrivateEdits } from './private-edits.ts'
 import type { DocumentEncryption } from './types.ts'
 
 export async function accept<S extends FieldSpecs>(
@@ -35,11 +35,21 @@ export async function accept<S extends FieldSpecs>(
   // A changed identity is accepted for this document only: replacing a pin takes a fingerprint.
   const pin = inviter && pinOf(keyring, inviter.who)
   if (inviter && (!pin || (!pin.isConfirmed && continues(inviter, pin)))) await pinContact(keyring, inviter)
-  if (isConflict && privateEdits === 'share') await sharePrivateEdits(bridge, membership)
+  if (isConflict && privateEdits === 'share') makeDrafts(bridge, membership)
   else if (isConflict) await discard(bridge, privateIn(bridge, membership))
   // A later takeover needs a confirmation of its own.
   inbox.trust.follow(takeover?.node ?? membership.head, carrier.doc.incarnation)
   await reread(bridge)
+}
+
+const privateIn = ({ inbox }: Pick<Bridge<FieldSpecs>, 'inbox'>, { outside }: Membership): Opened[] =>
+  inbox.accepted.filter(({ sender }) => outside.has(sender.epoch))
+
+/** Drafts move into the log once the device can read the document, and so can tell whether it has another seed. */
+function makeDrafts<S extends FieldSpecs>(bridge: Bridge<S>, membership: Membership): void {
+  const { inbox, outbox } = bridge
+  for (const envelope of privateIn(bridge, membership))
+    if (!inbox.drafts.has(envelope.id)) outbox.write(envelope.part, [envelope], membership.ownSealer)
 }
 
 /** Drafts never leave the device, so that a reader can discard them too. */
