@@ -48,9 +48,21 @@ async function resolveTogether({ team }: World, pages: readonly Page[]) {
     for (const page of pages) if ((await page.run(() => page.sharing.status.state)) === 'forked') found.push(page)
     return found
   }
-  if ((await forked()).length < pages.length || !(await team!.resolveTogether(pages))) return undefined
+  if ((await forked()).length < pages.length) return undefined
+  // A device never follows the branch of an owner whom its own has demoted, so that owner has to call again.
+  const areEqual = await areOwnersInAllBranches(pages)
+  if (!(await team!.resolveTogether(pages)) || !areEqual) return undefined
   await scheduler.pass(ROUND_MS)
   const [again] = await forked()
   if (again) throw new Violation('diverged', `the key log of ${again.device.name} is forked after resolveFork()`)
   return 'which both resolve at once'
+}
+
+async function areOwnersInAllBranches(pages: readonly Page[]): Promise<boolean> {
+  for (const page of pages) {
+    const { members } = await page.run(() => page.sharing.status)
+    const owners = members.filter(({ role }) => role === 'owner').map(({ who }) => who)
+    if (!pages.every(({ device }) => owners.includes(`user:${device.user}`))) return false
+  }
+  return true
 }
