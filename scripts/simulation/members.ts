@@ -45,14 +45,8 @@ export async function addDevice(world: World, { device: first }: Page, step: Ste
   return editInPage(wishes.insert, 'even if unknown')(world, page, step)
 }
 
-export async function replaceCode({ team }: World, page: Page) {
-  if (!isPersonal(page.device)) return undefined
-  const { user } = page.device
-  const { state } = await page.attempt(async () => {
-    const code = await page.keys.createRecoveryCode()
-    team!.codes.set(user, [code, ...(team!.codes.get(user) ?? [])])
-  })
-  return state
+export function replaceCode({ team }: World, page: Page) {
+  return isPersonal(page.device) ? team!.replaceCode(page) : undefined
 }
 
 export function loseDevice(world: World, { device }: Page): void {

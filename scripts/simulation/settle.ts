@@ -83,6 +83,7 @@ async function converge(world: World, witness: Page): Promise<void> {
     quiet = found === undefined ? quiet + 1 : 0
     await pages.find(({ doc }) => doc.status.refused > 0)?.discard()
     if (round >= REJECTION_ROUND && !isAttending) await world.team?.clearRejected(witness)
+    if (round >= REJECTION_ROUND) for (const page of pages) await world.team?.leaveDeadBranch(page, witness)
     if (round === REPAIR_ROUND && world.features.has('damage')) await server.acceptLoss()
     for (const page of pages) if (refusalOf(page) === 'deleted' || hasFailedToOpen(page)) await world.reload(page)
     checkOwners(world)

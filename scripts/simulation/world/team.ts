@@ -14,6 +14,9 @@ interface Surroundings {
   readonly ledger: Ledger
   readonly currentPages: readonly Page[]
   readonly users: readonly string[]
+  pagesOf(device: Device): Page[]
+  reopen(page: Page): Promise<void>
+  reload(page: Page): Promise<void>
 }
 
 export class Team {
@@ -78,6 +81,31 @@ export class Team {
     const keeps = operator.hasLostChanges && (this.gone.size > 1 || features.has('signIns'))
     if (keeps) ledger.rejectedAreKept()
     await page.attempt(() => (keeps ? page.sharing.keepRejected() : page.sharing.discardRejected()))
+  }
+
+  /**
+   * A device does not follow a branch by an owner whom its own has removed. Once an owner confirms that branch, the
+   * person signs out, and then sets the device up again.
+   */
+  async leaveDeadBranch(page: Page, owner: Page): Promise<void> {
+    const stateOf = (each: Page) => each.run(() => each.sharing.status.state)
+    if (!page.lastFailure.startsWith('ENCRYPTION_NOT_OWNER')) return
+    if ((await stateOf(page)) !== 'forked' || (await stateOf(owner)) !== 'ready') return
+    const tabs = this.#world.pagesOf(page.device).filter((each) => each !== page)
+    for (const tab of tabs) await tab.leave()
+    await this.replaceCode(page)
+    await page.attempt(() => page.keys.signOut())
+    await this.#world.reload(page)
+    for (const tab of tabs) await this.#world.reopen(tab)
+  }
+
+  async replaceCode(page: Page): Promise<string> {
+    const { user } = page.device
+    const { state } = await page.attempt(async () => {
+      const code = await page.keys.createRecoveryCode()
+      this.codes.set(user, [code, ...(this.codes.get(user) ?? [])])
+    })
+    return state
   }
 
   /** Has the pages resolve a fork at the same moment. Returns whether all calls succeeded. */
