@@ -60,6 +60,8 @@ export interface IdMap {
   /** Whether an element has been given a copy. */
   isWritten(id: string): boolean
   pair(originals: readonly string[], written: readonly string[]): void
+  /** Deletes the counterparts of elements of `was`, given by their ids in `to`. */
+  delete(was: Target, to: Target, ids: readonly string[]): void
 }
 
 /** For each index, the id of the corresponding element in the target sequence, if there is one. */

@@ -53,7 +53,10 @@ export class RepeatedEdits {
       this.isComplete = false
       this.isDependent = true
     }
-    this.ids = new RepeatedElements({ merging, rename, skip })
+    const adapt = (): void => {
+      this.isDependent = true
+    }
+    this.ids = new RepeatedElements({ adapt, merging, rename, skip })
     this.#edit = {
       steps: undefined,
       writes: undefined,
@@ -67,9 +70,7 @@ export class RepeatedEdits {
       isEdited: (was, is) => !isSame(was, is) || this.#edit.writes?.has(is),
       reverts: (is, to) => isDiscarding && to?.isBottom() === false && isSame(is, to),
       skip,
-      adapt: () => {
-        this.isDependent = true
-      },
+      adapt,
     }
   }
 

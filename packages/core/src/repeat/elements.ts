@@ -1,5 +1,6 @@
 /** Relates the elements of lists and texts to their copies in another document, and reapplies edits to texts. */
 
+import { needsSpace } from '../diff/words.ts'
 import * as $ from '../kernel/members.ts'
 import {
   type Alignment,
@@ -13,7 +14,7 @@ import {
 } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 
-type Edit = Pick<Repetition, 'merging' | 'rename' | 'skip'>
+type Edit = Pick<Repetition, 'adapt' | 'merging' | 'rename' | 'skip'>
 
 export class RepeatedElements implements Elements {
   readonly #edit: Edit
@@ -70,8 +71,21 @@ export class RepeatedElements implements Elements {
       else if (is[$.tag] === tags.rga && !isSame(is.get(at), to.get(to.indexOf(id) as number))) next[at] = undefined
     }
     const kept = new Set(next)
-    for (const id of old) if (id !== undefined && !kept.has(id)) to.deleteById(id)
+    if (was)
+      this.delete(
+        was,
+        to,
+        old.flatMap((id) => (id === undefined || kept.has(id) ? [] : id)),
+      )
     return { now, old, next, isAdded }
+  }
+
+  delete(was: Target, to: Target, ids: readonly string[]): void {
+    const isSeen = (index: number): boolean =>
+      indexOf(was, this.#originals.get(to.idAt(index)) ?? to.idAt(index)) !== undefined
+    const spaces = to[$.tag] === tags.text ? neededSpaces(to, ids, isSeen) : []
+    if (spaces.length > 0) this.#edit.adapt()
+    for (const id of new Set(ids).difference(new Set(spaces))) to.deleteById(id)
   }
 
   pair(originals: readonly string[], written: readonly string[]): void {
@@ -109,6 +123,20 @@ export class RepeatedElements implements Elements {
       last = next[at] ?? last
     }
   }
+}
+
+/** Returns the spaces among deleted units without which a word that the author has not seen would join another. */
+function neededSpaces(text: Target, ids: readonly string[], isSeen: (index: number) => boolean): string[] {
+  const deleted = new Set(ids.flatMap((id) => indexOf(text, id) ?? []))
+  const isLetter = (index: number): boolean => index >= 0 && needsSpace(text.slice(index, index + 1))
+  return [...deleted].flatMap((from) => {
+    if (deleted.has(from - 1)) return []
+    let end = from
+    while (deleted.has(end)) end += 1
+    const joins = isLetter(from - 1) && isLetter(end) && !(isSeen(from - 1) && isSeen(end))
+    const space = joins ? text.slice(from, end).search(/\s/) : -1
+    return space < 0 ? [] : text.idAt(from + space)
+  })
 }
 
 /** Returns the index of an element, or of the copy that replaced it through undo or an assignment. */

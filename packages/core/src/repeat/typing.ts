@@ -63,10 +63,12 @@ function repeatText(was: Target, is: Target, to: Target, range: EditedRange | un
 function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }: EditedRange, ids: IdMap) {
   const [before, now] = [idsOf(was, from, end - growth), idsOf(is, from, end)]
   const [known, kept] = [new Set(before), new Set(now)]
-  for (const id of before) {
-    const index = kept.has(id) ? undefined : indexInText(to, id, ids)
-    if (index !== undefined) to.deleteById(to.idAt(index))
-  }
+  const deleted = before.flatMap((id) => (kept.has(id) ? [] : (indexInText(to, id, ids) ?? [])))
+  ids.delete(
+    was,
+    to,
+    deleted.map((index) => to.idAt(index)),
+  )
   // In format 2, undo shows an id again whose copy may have been deleted.
   const isPresent = (id: string): boolean =>
     is[$.place].site.format === 2 ? indexInText(to, id, ids) !== undefined : ids.isWritten(id)
