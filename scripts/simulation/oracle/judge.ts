@@ -41,6 +41,8 @@ function faultOf(ledger: Ledger, mark: Mark, content: Content): string | undefin
   const intention = ledger.intentions.get(mark)
   if (intention === undefined) return 'invented'
   if (intention.edit.isForbidden) return 'unauthorized'
+  // An edit keeps a record whose creation is lost, but no other record may lose its name.
+  if (content.nameless?.includes(mark) && !intention.edit.isExcused) return 'lost'
   if (nameOf(intention.target) !== nameOf(content)) return 'misplaced'
   if (bindingRemovals(ledger, intention).length > 0) return 'revived'
   const passed = content.kind === 'sequence' ? passedMarks(ledger, mark, intention.target, content) : []

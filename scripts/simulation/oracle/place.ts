@@ -15,6 +15,8 @@ export interface Content {
   /** Whether its marks are records that a concurrent edit keeps from being deleted. */
   readonly keepsEdited?: boolean
   readonly marks: readonly Mark[]
+  /** Those of its records that lack the name with which they were created. */
+  readonly nameless?: readonly Mark[]
 }
 
 /** Content with the edits that its author can make. */

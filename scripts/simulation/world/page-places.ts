@@ -5,7 +5,9 @@ import type { Card, Root, SecondRoot } from './schema.ts'
 
 type Path = Place['path']
 
-export function placesOf(root: Root, tally: Tally): Place[] {
+/** @param names the names that records have had, by id. Those in `root` are added. */
+export function placesOf(root: Root, tally: Tally, names: Map<string, string>): Place[] {
+  const markOf = ({ id, name }: Card) => names.set(id, name.value ?? names.get(id) ?? id).get(id)!
   const { json, set, register, richText } = root
   const { migrated = root.outdated } = root as Partial<SecondRoot>
   const elements = [...set].sort()
@@ -36,14 +38,11 @@ export function placesOf(root: Root, tally: Tally): Place[] {
       move: (from, to) => json.move(['items'], from, to),
     },
     ...recordPlaces(root).flatMap(({ cards, ...place }) => [
-      { ...place, marks: cards.map(markOf) },
+      { ...place, marks: cards.map(markOf), nameless: cards.filter(({ name }) => !name.value).map(markOf) },
       ...cards.flatMap((card) => cardPlaces([...place.path, markOf(card)], card, tally)),
     ]),
   ]
 }
-
-/** In a map or graph, a record that has lost its name is still known by its key. */
-const markOf = (card: Card) => card.name.value ?? card.id
 
 function recordPlaces({ records, map, tree, graph }: Root): (Omit<Place, 'marks'> & { cards: readonly Card[] })[] {
   const [keys, nodes, children] = [map.keys().sort(), [...graph].map(({ id }) => id).sort(), tree.children()]

@@ -35,6 +35,7 @@ export class World {
   readonly network = new FakeNetwork()
   readonly ledger = new Ledger()
   readonly tally = new Tally()
+  readonly #names = new Map<string, string>()
   readonly attachments: Attachment[] = []
   readonly backEnd: BackEnd
   /** Creates the document, and returns only at the end. */
@@ -85,7 +86,7 @@ export class World {
   }
 
   placesOf(root: Root): Place[] {
-    return placesOf(root, this.tally)
+    return placesOf(root, this.tally, this.#names)
   }
 
   createDevice(name: string): Device {

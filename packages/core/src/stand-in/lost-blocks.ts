@@ -4,11 +4,9 @@
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Head } from '../document/change.ts'
-import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Target } from '../kernel/repetition.ts'
-import { SELF, type Site } from '../kernel/site.ts'
+import { SELF } from '../kernel/site.ts'
 import { formatsOf, headAt, mapOf, PARENT, pathOf, textOf } from '../repeat/rich/stored.ts'
 import { MARKER, readHead } from '../rich/blocks.ts'
 import { Anchors } from '../rich/formats.ts'
@@ -17,26 +15,9 @@ import { unitAt } from '../rich/units.ts'
 import { shortName } from '../types/new-ids.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
-import { containerAt, Outline } from './outline.ts'
+import type { Loss, Outline } from './outline.ts'
 
-interface Loss {
-  /** The site of the outlines. Its actor writes the marks. */
-  readonly site: Site
-  originOf(dot: Head): 'lost' | 'edit' | undefined
-}
-
-/** Returns the marks for the rich texts in a container of the document that still has the lost changes. */
-export function lostBlockMarks(container: Container, edited: Outline, loss: Loss): Outline {
-  const marks = new Outline(edited.step, edited.tag)
-  for (const [name, child] of edited.children) {
-    const inner = child.children.size > 0 && containerAt(container, child, loss.site)
-    if (inner) marks.children.set(name, lostBlockMarks(inner, child, loss))
-  }
-  if (edited.tag === tags.struct) markBlocks(container as unknown as Target, marks, loss)
-  return marks
-}
-
-function markBlocks(rich: Target, marks: Outline, { site, originOf }: Loss): void {
+export function markBlocks(rich: Target, marks: Outline, { site, originOf }: Loss): void {
   const containers = mapOf(rich, 'containers')
   const isLost = (key: string) => containers?.writes(key).every(({ dot }) => originOf(dot) === 'lost')
   const write = (map: string, key: string, value: JsonValue | undefined): void => {

@@ -2,7 +2,7 @@
 import { dotActor, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { Reader } from '../codec/reader.ts'
-import type { Change } from '../document/change.ts'
+import type { Change, Head } from '../document/change.ts'
 import { readRows } from '../format-2/mark-codec.ts'
 import type { Content, Range } from '../format-2/marks.ts'
 import { Decoder } from '../kernel/codec.ts'
@@ -30,6 +30,15 @@ export interface Original extends Range {
   readonly content: Content | JsonValue | undefined
 }
 
+/** What a change needs to know to mark the content of lost ones. */
+export interface Loss {
+  /** The site of the outlines. Its actor writes the marks. */
+  readonly site: Site
+  /** The time of the change. */
+  readonly timeMicros: number
+  originOf(dot: Head): 'lost' | 'edit' | undefined
+}
+
 /** The edit of one container. A plain value of a map counts as a register under its key. */
 export class Outline {
   /** The field or key, or the id of the list element. */
@@ -52,6 +61,8 @@ export class Outline {
   isEnded = false
   /** A plain value to write. Outlines that were read have none. */
   value: JsonValue | undefined
+  /** By how much that write predates its change. */
+  ageMicros = 0
 
   constructor(step: string | number, tag: number) {
     this.step = step

@@ -22,7 +22,7 @@ import {
   plainRemovals,
   savedConversions,
 } from './conversions.ts'
-import { lostBlockMarks } from './lost-blocks.ts'
+import { lostMarks } from './lost-marks.ts'
 import { dropMarkers } from './markers.ts'
 import { emptyOutline, Outline, outlineOf } from './outline.ts'
 import { writeOutline } from './write-outline.ts'
@@ -89,7 +89,7 @@ export function standIns<S extends FieldSpecs>(
     if (!isLost) {
       noteDue(outline, replaced, due)
       noteHandedOver(outline, converted, due, spare)
-      const marks = i === lastEdit ? [lostBlockMarks(root, edited, { site, originOf })] : []
+      const marks = i === lastEdit ? [lostMarks(root, edited, { site, timeMicros, originOf })] : []
       return write(due, ...marks)
     }
     unite(replaced, outline)

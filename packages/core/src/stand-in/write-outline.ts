@@ -45,13 +45,14 @@ function writeChildren(out: Encoder, children: readonly Outline[], write: typeof
 function writeMap(out: Encoder, outline: Outline, children: readonly Outline[]): void {
   const { writer } = out
   const plain = children.filter(({ tag }) => tag === tags.lww)
-  const own = plain.flatMap(({ step, value }) =>
-    value === undefined ? [] : { first: out.site.last, key: step, content: value },
+  const own = plain.flatMap(({ step, value, ageMicros }) =>
+    value === undefined ? [] : { first: out.site.last, key: step, content: value, ageMicros },
   )
   const order = dotOrder(out)
-  const written = [...own, ...outline.originals].sort((a, b) => order(a.first, b.first))
+  const originals = outline.originals.map((original) => ({ ...original, ageMicros: 0 }))
+  const written = [...own, ...originals].sort((a, b) => order(a.first, b.first))
   const table = new Stamps()
-  const stamps = Int32Array.from(written, ({ first }) => table.add(first, 0, undefined))
+  const stamps = Int32Array.from(written, ({ first, ageMicros }) => table.add(first, 0 - ageMicros, undefined))
   const [keys, values] = [written.map(({ key }) => `${key}`), written.map(({ content }) => content as JsonValue)]
   // Times are relative to that of the change.
   writeWrites(out, { keys, stamps, table, values }, 0)

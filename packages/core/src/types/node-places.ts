@@ -1,8 +1,8 @@
 /**
  * Stores the latest placement of each tree node under each parent, as a plain write with the key `node/parent`. The
- * value is the counter of the node's slot in the sibling order; the slot's actor is that of the write. The key `node`
- * alone marks a node as deleted directly, rather than along with an ancestor. The key `/node` holds the generation of
- * a deleted node.
+ * value is the counter of the node's slot in the sibling order; the slot's actor is that of the write. A lost change's
+ * slot is named by its element id instead. The key `node` alone marks a node as deleted directly, rather than along
+ * with an ancestor. The key `/node` holds the generation of a deleted node.
  */
 
 import type { ActorId } from '../causality/actor.ts'
@@ -10,6 +10,7 @@ import { dotActor, packDot } from '../causality/dot.ts'
 import { existenceOf, isPresent } from '../format-2/existence.ts'
 import { type Generation, generationOf, NEVER_REMOVED } from '../format-2/generation.ts'
 import { NONE } from '../kernel/key-rows.ts'
+import { lookUpElementId } from '../kernel/lists/element-id.ts'
 import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
 import { after, type Stamp, type Write } from '../kernel/registers/writes.ts'
 import { isPending } from '../kernel/seen.ts'
@@ -84,7 +85,7 @@ export class NodePlaces {
     for (const parent of this.#parents.get(id) ?? []) {
       const write = this.writes.winner(id + BELOW + parent)
       if (!write) continue
-      found.push({ parent, slot: slotOf(write), write })
+      found.push({ parent, slot: slotOf(this.#site, write), write })
       if (write.time > this.#timeMax && !this.#isOfThisChange(write)) this.#timeMax = write.time
     }
     return found.length < 2 ? found : found.sort((a, b) => comparePlacements(this.#site, a, b))
@@ -192,7 +193,8 @@ export class NodePlaces {
   }
 }
 
-function slotOf({ dot, value }: Write): number {
+function slotOf(site: Site, { dot, value }: Write): number {
+  if (typeof value === 'string') return lookUpElementId(site, value) ?? 0
   const isCounter = Number.isInteger(value) && (value as number) > 0 && (value as number) <= limits.dotCounterMax
   return isCounter ? packDot(dotActor(dot), value as number) : 0
 }

@@ -363,3 +363,19 @@ test('a space that an edit has pinned beside a lost word stays when that word ar
   for (const bytes of lost) ben.doc.apply(bytes)
   expect(ben.doc.toJSON()).toEqual(ann.doc.toJSON())
 })
+
+test('an edited tree node keeps its place although its creation is lost', () => {
+  const { saved, ben, start, sent, lost } = lose(
+    ({ tree }) => {
+      tree.create(roof, { id: 'first', before: 'r' })
+      tree.create(roof, { id: 'folder', parent: 'r' })
+      tree.create(roof, { id: 'inner', parent: 'folder' })
+    },
+    ({ tree }) => ['first', 'inner'].map((id) => tree.get(id)?.notes.append('b')),
+    ({ tree }) => tree.create(roof, { id: 'his', parent: 'folder' }),
+  )
+  const idsOf = (nodes: readonly { id: string }[]) => nodes.map(({ id }) => id)
+  expect(idsOf(saved.root.tree.children())).toEqual(['first', 'r'])
+  expect(idsOf(saved.root.tree.children('r'))).toEqual(['inner', 'his'])
+  expect(load(start, ...lost, ...sent).toJSON()).toEqual(ben.doc.toJSON())
+})
