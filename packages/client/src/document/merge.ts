@@ -7,10 +7,11 @@ import type { LoadedReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, localChange } from '../local/pending-changes.ts'
 import { isRemoved, type StashedEdit } from '../local/records.ts'
-import { baseOf, type ReplicaState } from '../local/replica-state.ts'
+import { baseOf, type RebuiltState, type ReplicaState } from '../local/replica-state.ts'
 import { isOfNode } from '../local/unsent.ts'
 import { describeEdits } from '../refusals/describe-edits.ts'
 import { earliestBaseOf } from '../refusals/earliest-base.ts'
+import { stateOf } from '../refusals/rebuild.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
 
 const ORPHANED = { code: 'incarnation_mismatch', message: 'depends on state that another tab discarded' } as const
@@ -27,6 +28,8 @@ interface MergeOptions {
 
 interface Merged<S extends FieldSpecs> {
   readonly state: ReplicaState<S>
+  /** The state with which to replace that one at once. */
+  readonly replacement?: RebuiltState<S>
   /** The updates to append to the log. */
   readonly updates: readonly Uint8Array[]
   readonly stashed: readonly StashedEdit[]
@@ -70,7 +73,10 @@ export function mergeStored<S extends FieldSpecs>(
     // Without enough history the base includes pending edits, which another tab's replacement may have removed.
     const base = () => (cause === 'replaced' ? (baseOf(logged) ?? []) : earliestBaseOf(logged))
     const received = isContinued ? (updatesSince(logged, scratch.version()) ?? base()) : []
-    return carry(scratch, node, [...received, ...loaded.importedUpdates], edits)
+    // Edits after the void replacement may depend on what that state has received.
+    const isShared = later.length > 0 && current.doc.incarnation === scratch.incarnation
+    const since = isShared ? (updatesSince(current, scratch.version()) ?? baseOf(current) ?? []) : []
+    return carry(scratch, node, [...received, ...since, ...loaded.importedUpdates], edits)
   }
 
   const parts = [...loaded.parts, ...updates, ...kept.map(({ bytes }) => bytes)]
@@ -86,6 +92,10 @@ export function mergeStored<S extends FieldSpecs>(
   state.synced = parts.length > state.pending.length
   state.position = loaded.position
   if (cause !== 'replaced' && state.pending.length > 0) state.refusal = logged.refusal
+
+  const isAdopted = failed.length > 0 && !state.synced && current.doc.incarnation !== logged.doc.incarnation
+  const replacement = isAdopted && adoptAgain(copy, state, node, [...state.pending, ...failed])
+  if (replacement) return { state, replacement, updates, stashed: [], waiting: false, settled: [...own, ...left] }
 
   const lost = new Set(failed.map(editIdOf))
   const orphans = failed.filter((edit) => !ownIds.has(editIdOf(edit)) && !isSeedActor(edit.actor))
@@ -107,4 +117,24 @@ export function mergeStored<S extends FieldSpecs>(
     waiting,
     settled: [...own, ...left.filter((edit) => !held.has(edit))],
   }
+}
+
+/**
+ * Edits that were made in the server's incarnation do not fit a log that is still in the device's own. Returns the
+ * unwritten state with the edits that other tabs have added, unless one of those does not fit.
+ */
+function adoptAgain<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  { actor }: ReplicaState<S>,
+  node: string,
+  edits: readonly LocalChange[],
+): RebuiltState<S> | undefined {
+  const { state: adopted, logged } = copy
+  const base = baseOf(adopted)
+  if (!base?.length) return undefined
+  const pending = adopted.pending.map(({ bytes, order }) => localChange(bytes, order, 'made'))
+  const added = edits.filter(({ actor, last }) => logged.doc.known(actor) < last)
+  const { kept, failed } = carry(stateOf(copy, copy.drawActor(), base, pending).doc, node, [], added)
+  const renumbered = kept.map(({ bytes }) => localChange(bytes, copy.nextOrder(), 'made'))
+  return failed.length > 0 ? undefined : stateOf(copy, actor, base, [...pending, ...renumbered])
 }

@@ -8,7 +8,7 @@ import type { LocalCopy } from '../local/local-copy.ts'
 import { LogWriter } from '../local/log-writer.ts'
 import { editIdOf } from '../local/pending-changes.ts'
 import { type DocRecord, leftName, type StashedEdit } from '../local/records.ts'
-import type { ReplicaState } from '../local/replica-state.ts'
+import type { Contents } from '../local/replica-state.ts'
 import { storeCode } from '../local/storage-error.ts'
 import type { OpenStorage, Tabs } from '../local/storage-provider.ts'
 import { StoredDocument } from '../local/stored-document.ts'
@@ -179,7 +179,7 @@ export class Persistence<S extends FieldSpecs> {
     const claim = !copy.tabs && found?.epoch === storage.epoch ? found.actor : claimed
     const cause =
       this.#stored?.store !== store ? 'moved' : loaded.generation > this.#stored.generation ? 'replaced' : 'diverged'
-    const { state, updates, stashed, waiting, settled } = mergeStored(copy, this.#stashed, loaded, {
+    const { state, replacement, updates, stashed, waiting, settled } = mergeStored(copy, this.#stashed, loaded, {
       cause,
       claim: mayContinue ? claim : undefined,
       hasWaited: this.leftBehind === 'due',
@@ -193,8 +193,9 @@ export class Persistence<S extends FieldSpecs> {
     this.hear(found, loaded.stashed)
     for (const update of updates) this.log.receive(update, undefined)
     void this.#stashed.stash(stashed)
-    this.#report(state)
+    this.#report(replacement ?? state)
     copy.resume(state, loaded.parts)
+    if (replacement) void copy.replace(replacement)
     this.events.onMerged()
     if (settled.length === 0 && !loaded.imported) return stored
     this.#cleanUp = async () => {
@@ -208,7 +209,7 @@ export class Persistence<S extends FieldSpecs> {
   }
 
   /** Rejects the callers of `saved()` whose edits the next state has stashed or discarded. */
-  #report({ doc, pending }: ReplicaState<S>): void {
+  #report({ doc, pending }: Contents<S>): void {
     const { own, waiters, state } = this.copy
     const gone = new Set(own.filter(({ actor, last }) => doc.known(actor) < last).map(editIdOf))
     const stashed = this.#stashed.edits.find(({ id }) => gone.has(id))
