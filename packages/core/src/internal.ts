@@ -22,6 +22,7 @@ export {
   BareDoc,
   diffOf,
   docAt,
+  historyParts,
   isReadyFor,
   loadBareDoc,
   partsAt,
@@ -31,6 +32,7 @@ export {
   showsOnlySeed,
   wholeParts,
 } from './document/bare-doc.ts'
+export { unbundled } from './document/bundle.ts'
 export { isChange } from './document/change.ts'
 export { writtenFields } from './document/change-fields.ts'
 export { countEntries } from './document/count-entries.ts'
@@ -58,7 +60,7 @@ export { deferRepairs, hasUnknownTypes, lateWritesIn, needsRepair, repair } from
 export { reseederOf } from './document/reseeder.ts'
 export { rewriteChange } from './document/restamp.ts'
 export { recordSpec, standInSchema } from './document/schema.ts'
-export { reservedIn } from './document/snapshot.ts'
+export { isSnapshot, reservedIn } from './document/snapshot.ts'
 export { standAloneField } from './document/stand-alone.ts'
 export { dropLog, heldBlocks, trimLog } from './document/trim-log.ts'
 export { type GestureUndoManager, undoManagerOf } from './document/undo-manager.ts'

@@ -24,6 +24,7 @@ interface RefusedReplica {
   readonly isClosed: boolean
   readonly recovery: Recovery
   retry(): Promise<void>
+  unsent(): Promise<{ readonly history: readonly Uint8Array[] }>
   /** Called when the server has nothing more to send. */
   onDrained(): void
 }
@@ -233,7 +234,10 @@ export class Reactions<S extends FieldSpecs> {
 
   async #retime(state: ReplicaState<S>): Promise<unknown> {
     this.attempts += 1
-    if (this.#replica.recovery.retime()) return
+    const { recovery } = this.#replica
+    if (recovery.retime()) return
+    const { history } = await this.#replica.unsent()
+    if (!this.#isCurrent(state) || recovery.retime(history)) return
     return this.#beginAgain(state, new SessionRefusal('clock_skew', 'the device clock was wrong'))
   }
 

@@ -19,8 +19,11 @@ export interface ReplicaParts<S extends FieldSpecs> {
 
 /** Rewrites the pending edits of one replica. Functions that replace its state also subscribe again. */
 export interface Recovery {
-  /** Corrects timestamps that the server has refused. Returns false if the history is too short. */
-  retime(): boolean
+  /**
+   * Corrects timestamps that the server has refused. Returns false if the history is too short.
+   * @param log the stored one, in case the history in memory has been compacted.
+   */
+  retime(log?: readonly Uint8Array[]): boolean
   /**
    * Corrects the timestamps of edits made before the clock was first compared with the server's. Returns whether it has
    * replaced the state. @param isLoaded whether the state has just come from the storage.

@@ -1,12 +1,13 @@
 /** Corrects the timestamps of pending changes that were made while the device clock was wrong. */
 import type { FieldSpecs } from '@joinery/core'
 import { isSeedActor, restampChanges } from '@joinery/core'
-import { latestMicrosOf } from '@joinery/core/internal'
+import { historyParts, isSnapshot, latestMicrosOf, unbundled, wholeParts } from '@joinery/core/internal'
 import type { ClientContext } from '../document/context.ts'
 import type { Recovery, ReplicaParts } from '../document/replica-hooks.ts'
+import { updatesSince } from '../local/carry.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import type { LocalChange } from '../local/pending-changes.ts'
-import { baseOf, type RebuiltState } from '../local/replica-state.ts'
+import { type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
+import { baseOf, type RebuiltState, storedVersion } from '../local/replica-state.ts'
 import { restamped } from '../local/restamp.ts'
 import { stateOf } from '../refusals/rebuild.ts'
 
@@ -39,13 +40,34 @@ export function retimed(
   return restamped(changes, (each) => restampChanges(each, { timeMicros }))
 }
 
+/** Finds the document without its pending changes in a log that has them apart from its snapshots. */
+function baseIn<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  log: readonly Uint8Array[],
+): readonly Uint8Array[] | undefined {
+  const { state } = copy
+  const load = (parts: readonly Uint8Array[]) => copy.load(parts, copy.drawActor(), state.doc.incarnation)
+  const pending = new Set(state.pending.map(nameOf))
+  const isSaved = (bytes: Uint8Array): boolean =>
+    isSnapshot(bytes) || !pending.has(nameOf(localChange(bytes, 0, 'made')))
+  const parts = [...log, ...(updatesSince(state, load(log).version()) ?? [])]
+  const doc = load(parts.flatMap(unbundled).filter(isSaved))
+  const stored = storedVersion(state)
+  const isExact = [...state.doc.version().entries()].every(([id]) => doc.known(id) === stored.get(id))
+  return isExact ? wholeParts(doc) : undefined
+}
+
 /**
  * Returns the state with corrected timestamps on its pending edits, or undefined if the history is too short.
  * @param offsetMicros the clock correction, if known.
  */
-function retimedState<S extends FieldSpecs>(copy: LocalCopy<S>, offsetMicros?: number): RebuiltState<S> | undefined {
+function retimedState<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  offsetMicros?: number,
+  log?: readonly Uint8Array[],
+): RebuiltState<S> | undefined {
   const { state } = copy
-  const base = baseOf(state)
+  const base = baseOf(state) ?? baseIn(copy, log ?? historyParts(state.doc))
   if (base === undefined) return undefined
   const actor = copy.drawActor(state.actor.id)
   // The edits must still win against what their author had seen, even if that is dated in the future.
@@ -59,13 +81,13 @@ export function retimer<S extends FieldSpecs>(
   clock: ClientContext['clock'],
 ): Pick<Recovery, 'retime' | 'correctTimes'> {
   let isChecked = false
-  const retime = (offsetMicros?: number): boolean => {
-    const next = retimedState(copy, offsetMicros)
+  const retime = (offsetMicros?: number, log?: readonly Uint8Array[]): boolean => {
+    const next = retimedState(copy, offsetMicros, log)
     if (next) void subscription.replace(next)
     return next !== undefined
   }
   return {
-    retime,
+    retime: (log) => retime(undefined, log),
     correctTimes(isLoaded) {
       if (isLoaded) isChecked = false
       if (isChecked || !clock.isKnown) return false

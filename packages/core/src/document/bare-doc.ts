@@ -324,3 +324,8 @@ export function showsOnlySeed(doc: Pick<BareDoc, 'version'>): boolean {
   for (const [actor] of doc.version().entries()) if (!isSeedActor(actor)) return false
   return true
 }
+
+/** Returns the snapshots and bundles that a document has merged since it was last compacted. */
+export function historyParts<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>): readonly Uint8Array[] {
+  return doc[$.replica].history.parts()
+}

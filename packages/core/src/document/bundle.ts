@@ -27,6 +27,9 @@ export function readBundle(bytes: Uint8Array): Uint8Array[] {
   return [...changesIn(bytes)]
 }
 
+/** Returns the changes in a bundle, or else the change or snapshot itself. */
+export const unbundled = (bytes: Uint8Array): Uint8Array[] => (bytes[0] === KIND_BUNDLE ? readBundle(bytes) : [bytes])
+
 /** Returns the change in a single-change bundle (the common case), or undefined for other bundles. */
 export function onlyChangeIn(bytes: Uint8Array): Uint8Array | undefined {
   if (bytes[1] !== 1) return undefined
