@@ -116,6 +116,8 @@ export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
   readonly convert?: () => Promise<boolean> | undefined
   /** Keeps edits on the device while it returns false. */
   readonly maySend?: () => boolean
+  /** While it returns true, pending edits are not even sent as part of a copy that the server has lost. */
+  readonly withholds?: () => boolean
   /** The document's type name on the server. */
   readonly type: string
   readonly context: ClientContext

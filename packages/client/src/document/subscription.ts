@@ -32,7 +32,7 @@ export interface Restorer extends StoredThere {
 
 export interface SubscriptionHooks {
   readonly shortBundles?: ShortBundles
-  restorer?<S extends FieldSpecs>(copy: LocalCopy<S>, session: Session): Restorer
+  restorer?<S extends FieldSpecs>(copy: LocalCopy<S>, session: Session, withholds?: () => boolean): Restorer
   /**
    * Called when a blank copy meets the server's. Returns undefined if the pending changes can be sent as they are.
    * @param there the server's document, loaded from `base`.
@@ -83,7 +83,7 @@ export class Subscription<S extends FieldSpecs> {
     this.#parts = parts
     this.#session = options.context.session
     this.#next = this.#session
-    this.#restorer = builtIn(parts.features, 'restorer')(copy, this.#session)
+    this.#restorer = builtIn(parts.features, 'restorer')(copy, this.#session, options.withholds)
   }
 
   /** The id of the server's store; empty while disconnected. */

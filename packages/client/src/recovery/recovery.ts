@@ -6,7 +6,7 @@ import { ServerRecovery } from './server-recovery.ts'
 import { retryFirst, unfork } from './settle.ts'
 
 export const recovery: ClientFeature = {
-  restorer: (copy, session) => new ServerRecovery(copy, session),
+  restorer: (...parts) => new ServerRecovery(...parts),
   recovery: (parts, context) => ({
     ...retimer(parts, context.clock),
     retryFirst: (id) => retryFirst(parts, id),

@@ -12,12 +12,14 @@ type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access' | 'own'>
 export class ServerRecovery<S extends FieldSpecs> implements Restorer {
   readonly #copy: Copy<S>
   readonly #session: Pick<SyncSession, 'welcome'>
+  readonly #withholds: (() => boolean) | undefined
   /** The `welcome` frame of the connection on which the server refused recovery data. */
   #refusedBy: SyncSession['welcome']
 
-  constructor(copy: Copy<S>, session: Pick<SyncSession, 'welcome'>) {
+  constructor(copy: Copy<S>, session: Pick<SyncSession, 'welcome'>, withholds?: () => boolean) {
     this.#copy = copy
     this.#session = session
+    this.#withholds = withholds
   }
 
   version(): VersionVector {
@@ -37,8 +39,9 @@ export class ServerRecovery<S extends FieldSpecs> implements Restorer {
     if (this.#refusedBy === welcome || welcome === undefined) return undefined
     const { state, own } = this.#copy
     // After a snapshot merge, pending edits cannot be excluded. They may be sent along only if they are written to
-    // local storage, and none is another device's provisional change.
-    const isHeld = state.pending.some((change, i) => change.state === 'made' || change !== own[i])
+    // local storage and not withheld, and none is another device's provisional change.
+    const isHeld =
+      this.#withholds?.() || state.pending.some((change, i) => change.state === 'made' || change !== own[i])
     const parts = isHeld ? (baseOf(state) ?? []) : earliestBaseOf(state)
     return parts.length > 0 ? parts : undefined
   }

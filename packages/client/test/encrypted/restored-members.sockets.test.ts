@@ -4,7 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { replicaOfDocument } from '../../src/encrypted/client-encryption.ts'
 import { Inbox } from '../../src/encrypted/document/inbox.ts'
 import type { ReplicaState } from '../../src/local/replica-state.ts'
-import { bridgeOf, readableWith } from './carriers.ts'
+import { bridgeOf, problemsOf, readableWith } from './carriers.ts'
 import { expectMembers, statusOf } from './members.ts'
 import { expectBody, expectState, until, write } from './support.ts'
 import { type Browser, startWorld } from './world.ts'
@@ -128,4 +128,33 @@ it('keeps a readable copy of a document that was replaced while it was closed', 
     )
   })
   await expect.poll(() => ann.tab.doc.refused.list).toMatchObject([{ value: { body: 'lost' } }])
+})
+
+it('restores the server from a copy with private edits only after the person has shared them', async () => {
+  const world = await startWorld({})
+  const [ann, ben] = [await world.add('ann'), await world.add('ben')]
+  await ben.setOnline(false)
+  ben.tab.doc.change(({ title }) => title.set('secret'))
+  await write(ann.tab.doc, 'a')
+  await ann.tab.sharing.share('user:ben', { role: 'owner' })
+  await world.backUp()
+  const phone = await world.add('ann')
+  await expectBody(phone.tab.doc, 'a')
+  await phone.setOnline(false)
+  await write(ann.tab.doc, 'b')
+  await ben.setOnline(true)
+  await expectState(ben.tab.doc, 'conflict')
+  const { carrier } = bridgeOf(ben.tab.doc)
+  await until(() => carrier.isLive)
+  // As after the merge of a snapshot, the copy cannot be separated from the edits.
+  carrier.doc.compact()
+  await world.restore()
+  await ben.setOnline(true)
+  await until(() => carrier.isLive)
+  await phone.setOnline(true)
+  await until(() => bridgeOf(phone.tab.doc).carrier.isLive)
+  await bridgeOf(phone.tab.doc).read()
+  expect([phone.tab.doc.toJSON(), problemsOf(phone.tab.doc)]).toEqual([{ body: 'a' }, []])
+  await ben.tab.sharing.accept({ privateEdits: 'share' })
+  await expect.poll(() => phone.tab.doc.toJSON()).toEqual({ body: 'ab', title: 'secret' })
 })

@@ -103,6 +103,7 @@ export class Bridge<S extends FieldSpecs> {
       isUnread: () => this.inbox.state === 'loading' || this.inbox.state === 'locked',
       firstRead: this.until(() => this.#hasRead),
       maySend: () => this.dispatch.maySend(),
+      withholds: () => this.dispatch.withholds,
       type: 'doc',
       types: undefined,
       seed: undefined,

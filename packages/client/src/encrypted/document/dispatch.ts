@@ -54,6 +54,14 @@ export class Dispatch {
     return this.#progress === 'current' && (this.#isShutOut || (this.#bridge.state !== 'ready' && this.#hasDrafts))
   }
 
+  /**
+   * Whether unsent edits must not help to restore the server either. Drafts in a log that the device follows may,
+   * because sealing them again can take an entry, which the server accepts only once it has the rest of the log.
+   */
+  get withholds(): boolean {
+    return this.#isShutOut || (this.#hasDrafts && !this.#bridge.membership?.head)
+  }
+
   /** Set while the key log has a replaced key of this owner, which a removed device may know. Edits are drafts then. */
   get draftSealer(): Sealer | undefined {
     const { carrier, keyring, membership } = this.#bridge
