@@ -33,6 +33,7 @@ test.each(kinds)('$name: a second seed is added only if an edit needs it, and no
     if (edit === undefined) continue
     const pending = [seed.change('here'), edit].map((bytes, i) => localChange(bytes, i, 'made'))
     const copy = {
+      schema,
       seed,
       state: { doc, pending },
       load,

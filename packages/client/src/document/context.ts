@@ -1,7 +1,7 @@
 /** State shared by all documents of a client, and the options for creating a replica. */
 
 import type { ActorId, FieldSpecs } from '@joinery/core'
-import type { BareDoc, Unsent } from '@joinery/core/internal'
+import type { BareDoc, Converter, Unsent } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers } from '@joinery/sync'
@@ -113,7 +113,7 @@ export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
    */
   readonly firstRead?: Promise<void>
   /** Called when edits are refused as outdated. Resolves to whether they should be sent again. */
-  readonly convert?: () => Promise<boolean> | undefined
+  readonly convert?: (...unmerged: Parameters<Converter>) => Promise<boolean> | undefined
   /** Keeps edits on the device while it returns false. */
   readonly maySend?: () => boolean
   /** While it returns true, pending edits are not even sent as part of a copy that the server has lost. */

@@ -9,7 +9,7 @@ import type { DocUndo, EditOptions } from './types.ts'
 
 type Events = ReplicaOptions<FieldSpecs>
 
-export interface HandlePart extends Partial<Pick<Events, 'onPeers' | 'onEvent'>> {
+export interface HandlePart extends Partial<Pick<Events, 'onPeers' | 'onEvent' | 'convert'>> {
   readonly presence?: DocPresence
   readonly migration?: MigrationStatus | undefined
   undo?(): DocUndo
@@ -19,8 +19,6 @@ export interface HandlePart extends Partial<Pick<Events, 'onPeers' | 'onEvent'>>
   open?(): void
   /** Called once a replica has loaded. `ready` waits for the result. */
   load?(): Promise<void>
-  /** See `ReplicaOptions.convert`. */
-  convert?(): Promise<boolean> | undefined
   /** Wraps the making of a change. */
   change?(run: () => boolean, options: EditOptions): boolean
   /** Wraps the call of the application's listeners. */

@@ -89,7 +89,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       ...options,
       onChange: (event, gone) => this.#emit(event, gone),
       onStatus: () => this.touch(),
-      convert: () => hookOf(parts, 'convert')?.(),
+      convert: (unmerged) => hookOf(parts, 'convert')?.(unmerged),
       onPeers: (peers) => hookOf(parts, 'onPeers')?.(peers),
       onEvent: (frame) => hookOf(parts, 'onEvent')?.(frame),
     }

@@ -3,6 +3,7 @@
  * delay, with a new role, or on another server store.
  */
 import type { FieldSpecs } from '@joinery/core'
+import type { Converter } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import { type AccessState, SessionRefusal } from '@joinery/sync'
 import { refusedError } from '../common/refused-error.ts'
@@ -225,7 +226,7 @@ export class Reactions<S extends FieldSpecs> {
   }
 
   async #convert(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
-    const isConverted = await this.#options.convert?.()
+    const isConverted = await this.#options.convert?.(this.#parts.subscription.unmerged as Parameters<Converter>[0])
     if (!this.#isCurrent(state)) return
     this.#parts.copy.awaitLast()
     if (isConverted) this.#tryLater(state)

@@ -2,7 +2,13 @@
 
 import type { FieldSpecs } from '@joinery/core'
 import { type BareDoc, lateWritesIn } from '@joinery/core/internal'
-import type { AccessState, FollowedEvents, RemoteOptions, SessionRefusal, StoredThere } from '@joinery/sync'
+import {
+  type AccessState,
+  type FollowedEvents,
+  type RemoteOptions,
+  SessionRefusal,
+  type StoredThere,
+} from '@joinery/sync'
 import { BareRemote, type ShortBundles } from '@joinery/sync/internal'
 import { builtIn } from '../common/features.ts'
 import { refusedError } from '../common/refused-error.ts'
@@ -34,7 +40,8 @@ export interface SubscriptionHooks {
   readonly shortBundles?: ShortBundles
   restorer?<S extends FieldSpecs>(copy: LocalCopy<S>, session: Session, withholds?: () => boolean): Restorer
   /**
-   * Called when a blank copy meets the server's. Returns undefined if the pending changes can be sent as they are.
+   * Called when a blank copy meets the server's. Returns undefined if the pending changes can be sent as they are,
+   * and `waits` if they cannot be merged until both have the same migrations.
    * @param there the server's document, loaded from `base`.
    * @param own the pending changes, rewritten for its incarnation.
    */
@@ -44,7 +51,7 @@ export interface SubscriptionHooks {
     there: BareDoc<S>,
     base: readonly Uint8Array[],
     own: readonly LocalChange[],
-  ): OwnOnTop<S> | undefined
+  ): OwnOnTop<S> | 'waits' | undefined
   /** Called when the server has stored local changes. */
   stored?(id: string, changes: readonly { readonly bytes: Uint8Array }[]): void
   /** Called after an update from the server has been applied. */
@@ -76,6 +83,8 @@ export class Subscription<S extends FieldSpecs> {
   #hasEnded = false
   /** The id of the server store that was last known to hold this incarnation of the document. */
   #storeId: string | undefined
+  /** The server's document, while the edits of a blank copy wait for a migration. It is then downloaded again. */
+  unmerged: BareDoc<S> | undefined
 
   constructor(options: ReplicaOptions<S>, copy: LocalCopy<S>, parts: SubscriptionParts<S>) {
     this.#options = options
@@ -110,7 +119,8 @@ export class Subscription<S extends FieldSpecs> {
 
   /** Resends whatever the server refused. */
   retry(): void {
-    if (this.#remote) this.#session.retry(this.#remote)
+    if (this.unmerged) this.begin(this.#copy.state)
+    else if (this.#remote) this.#session.retry(this.#remote)
   }
 
   end(): void {
@@ -122,6 +132,7 @@ export class Subscription<S extends FieldSpecs> {
   leave(): void {
     if (this.#remote) this.#session.unfollow(this.#remote)
     this.#remote = undefined
+    this.unmerged = undefined
     this.#session = this.#next
   }
 
@@ -137,7 +148,7 @@ export class Subscription<S extends FieldSpecs> {
   renew(state: ReplicaState<S>): void {
     const { remote } = state
     // Drop the position if dependencies are missing: a restored server may have a different history up to it.
-    state.position = remote?.refusal?.code === 'missing_dependencies' ? undefined : remote?.position
+    state.position = this.unmerged || remote?.refusal?.code === 'missing_dependencies' ? undefined : remote?.position
     this.begin(state)
   }
 
@@ -207,8 +218,12 @@ export class Subscription<S extends FieldSpecs> {
     // Rebase the local changes, as if they had been made concurrently with the server's content.
     const { features, stashed } = this.#parts
     const all = forIncarnation(this.#copy.state.pending, there.incarnation)
-    const { pending: own = all.filter(({ actor, last }) => there.known(actor) < last), doc: repeated } =
-      builtIn(features, 'reseed')(this.#copy, stashed, there, base, all) ?? {}
+    const onTop = builtIn(features, 'reseed')(this.#copy, stashed, there, base, all)
+    if (onTop === 'waits') {
+      this.unmerged = there
+      throw new SessionRefusal('outdated', 'the document has the seed of another release')
+    }
+    const { pending: own = all.filter(({ actor, last }) => there.known(actor) < last), doc: repeated } = onTop ?? {}
     if (repeated) {
       this.#copy.waiters.settle(own[0]?.order)
       // The new actor needs a new subscription.

@@ -164,6 +164,10 @@ export class LocalCopy<S extends FieldSpecs> {
     return this.#options.schema
   }
 
+  get types(): CopyOptions<S>['types'] {
+    return this.#options.types
+  }
+
   drawName(): string {
     return randomName(this.#options.context.randomBytes)
   }

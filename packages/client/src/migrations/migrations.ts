@@ -81,7 +81,7 @@ export const migrations: ClientFeature = {
       open() {
         if (!state) start()
       },
-      convert: () => convert?.(),
+      convert: (unmerged) => convert?.(unmerged),
       onSwitch: start,
       touch: () => (planned === document.replicas.options.seed ? state?.touch() : start()),
       close: () => state?.close(),

@@ -21,21 +21,24 @@ function ownOnTop<S extends FieldSpecs>(
   there: BareDoc<S>,
   base: readonly Uint8Array[],
   own: readonly LocalChange[],
-): OwnOnTop<S> | undefined {
+): OwnOnTop<S> | 'waits' | undefined {
   const isLacking = ({ actor, last }: LocalChange): boolean => there.known(actor) < last
   const lacking = own.filter(isLacking)
   const history = own.map(({ bytes }) => bytes)
   const reseed = reseederOf(copy.seed)
   if (!beginsWithSeed(lacking)) return undefined
-  const load = (parts: readonly Uint8Array[]): BareDoc<S> => copy.load(parts, copy.drawActor(undefined, own.slice(1)))
-  const reseeded = reseed?.({ history, schema: copy.schema, load, base })
+  const load = (parts: readonly Uint8Array[], isConverted?: boolean): BareDoc<S> =>
+    copy.load(parts, copy.drawActor(undefined, isConverted ? [] : own.slice(1)))
+  const reseeded = reseed?.({ history, schema: copy.schema, load, base, migrating: copy })
+  if (reseeded?.waits) return 'waits'
   const unchanged = leaveOut(own, new Set([0]))
   const { apply } = replayOn(load(base))
   const made = (bytes: Uint8Array, source: number) => localChange(bytes, (own[source] as LocalChange).order, 'made')
   // Prefer the original changes, in which new list elements have the ids that the application has seen.
   if (!reseeded?.usesSeed && unchanged.every(apply)) return { pending: unchanged.map((bytes, i) => made(bytes, i + 1)) }
   const pending = reseeded?.changes.map((bytes, i) => made(bytes, reseeded.sources?.[i] ?? i)) ?? own
-  const { isRepeated, failed = [] } = reseeded ?? {}
+  const { isRepeated, failed = [], unconverted = [] } = reseeded ?? {}
+  void stashed.stash(unconverted)
   // The seed has index 0.
   if (failed.length > 0)
     void stashed.stash(

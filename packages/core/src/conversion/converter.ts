@@ -8,6 +8,7 @@ import { type Outgoing, outdatedBatches, storedParts } from './batches.ts'
 import { closedLevel } from './closed-fields.ts'
 import { Conversion } from './convert.ts'
 import { levelOf } from './levels.ts'
+import { advance } from './seeded.ts'
 import { type Convertible, loadParts } from './trial.ts'
 
 const BUNDLE_CHANGES_MAX = 5_000
@@ -16,10 +17,10 @@ const BUNDLE_BYTES_MAX = 2 ** 22
 export function converter<E>(plans: readonly MigrationPlan[], host: ConversionHost<E>): Converter {
   const migrations = plans.flatMap(({ convertible }) => convertible ?? [])
   let hasFailed = false
-  return async () => {
+  return async (unmerged) => {
     const release = await host.lock()
     try {
-      const isCurrent = await attempt(plans, migrations, host)
+      const isCurrent = await (unmerged ? advance(plans, host, unmerged) : attempt(plans, migrations, host))
       hasFailed = false
       return isCurrent
     } catch (cause) {

@@ -1,12 +1,12 @@
 /** Relates the records of two trial runs of a migration to each other, and to those of the real document. */
-import type { ActorId, ReplicaId } from '../causality/actor.ts'
-import { isMigrationActor, unnamed } from '../causality/reserved-actors.ts'
+import type { ActorId } from '../causality/actor.ts'
+import { isMigrationActor } from '../causality/reserved-actors.ts'
 import { gapsOf } from '../diff/gaps.ts'
 import { unmoved } from '../diff/order.ts'
 import { uniqueKeys } from '../diff/sequence.ts'
 import { refuse } from '../errors.ts'
 import { ascendingPairs, type Item, match, type Origin } from '../reseed/match.ts'
-import { shortName } from '../types/new-ids.ts'
+import { idsBy } from '../reseed/names.ts'
 import type { Side, Sources } from './sources.ts'
 import type { Trial } from './trial.ts'
 
@@ -27,13 +27,6 @@ export interface Correspondence<I extends Item> {
 }
 
 export const unconvertible = (reason: string): never => refuse('CORE_PRECONDITION_FAILED', reason)
-
-/** Matches the ids of the list elements and nodes that some migrations make. */
-function idsBy(replicas: readonly ReplicaId[]): RegExp {
-  const authors = replicas.map((replica) => RegExp.escape(JSON.stringify(replica).slice(1, -1))).join('|')
-  const suffixes = replicas.map((replica) => shortName(unnamed(replica))).join('|')
-  return new RegExp(`\\d+@(?:${authors})~[\\w-]{16}|[0-9a-z]+\\.(?:${suffixes})`, 'g')
-}
 
 export class Counterparts implements Origin {
   readonly #trial: RegExp

@@ -5,7 +5,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import type { Unsent } from '../conversion/batches.ts'
 import type { Unconverted } from '../conversion/convert.ts'
-import type { Convertible } from '../conversion/trial.ts'
+import type { Convertible, Doc } from '../conversion/trial.ts'
 import type { TypeTable } from '../kernel/container.ts'
 import type { BareDoc } from './bare-doc.ts'
 import type { Versioned } from './migration-marks.ts'
@@ -68,8 +68,11 @@ export interface ConversionHost<E> extends MigrationHost<E> {
   stash(edits: Unconverted): void
 }
 
-/** Makes one attempt. Resolves to whether the edits should be sent again, and to false if the page has to reload. */
-export type Converter = () => Promise<boolean>
+/**
+ * Makes one attempt. Resolves to whether the edits should be sent again, and to false if the page has to reload.
+ * @param unmerged the server's document, if it has another seed and the edits wait for it to have their form.
+ */
+export type Converter = (unmerged?: Doc) => Promise<boolean>
 
 export interface MigrationRun<E> {
   /** Whether the document still needs a migration. */
@@ -83,6 +86,17 @@ export interface MigrationRun<E> {
   /** Starts the next step if possible. Called when the connection or the document may have changed. */
   touch(): void
   close(): void
+}
+
+/** A document that an earlier release has begun on this device, in the form of the last schema. */
+export interface Upgraded {
+  /** The seed and its migrations. */
+  readonly beginning: readonly Uint8Array[]
+  /** The edits, followed by their conversions. */
+  readonly edits: readonly Uint8Array[]
+  readonly unconverted: readonly Unconverted[]
+  /** Leaves out the fields that the last schema lacks. */
+  load(parts: readonly Uint8Array[]): Doc
 }
 
 export interface MigrationPlan {
@@ -99,6 +113,11 @@ export interface MigrationPlan {
   /** Returns the root fields that a migration concerns in a document, by default an empty one. */
   readonly fields?: (snapshot?: Uint8Array, types?: TypeTable) => readonly string[]
   readonly convertible?: Convertible
+  /**
+   * Returns undefined if the edits have the form of the stored document, and `waits` if that has to be migrated first.
+   * @param history a seed, followed by the edits that were made on it.
+   */
+  upgradeSeeded?(plans: readonly MigrationPlan[], types: TypeTable, history: readonly Uint8Array[], stored: Doc): Upgraded | 'waits' | undefined
   converter?<E>(plans: readonly MigrationPlan[], host: ConversionHost<E>): Converter
   /** Runs an open document's outstanding migrations whenever it is online and writable. */
   start<E>(plans: readonly MigrationPlan[], host: MigrationHost<E>): MigrationRun<E>

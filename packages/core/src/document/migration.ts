@@ -8,6 +8,7 @@ import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserv
 import type { JsonValue } from '../codec/json.ts'
 import { converter } from '../conversion/converter.ts'
 import { migratedFields, type Watch } from '../conversion/migrated-fields.ts'
+import { upgradeSeeded } from '../conversion/seeded.ts'
 import type { Container, TypeTable } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
@@ -121,6 +122,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
       to,
       runAs: (author, snapshot, known, watch) => run(snapshot, { known, author, watch }),
     },
+    upgradeSeeded,
     converter,
     start: (plans, host) => new Migrator(plans, host),
     retirements: (position) =>

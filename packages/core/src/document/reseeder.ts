@@ -1,4 +1,6 @@
 /** What a client asks of a seed when the server has the document with another beginning. */
+import type { Unconverted } from '../conversion/convert.ts'
+import type { TypeTable } from '../kernel/container.ts'
 import type { BareDoc } from './bare-doc.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
@@ -8,8 +10,10 @@ export interface Reseeding<S extends FieldSpecs> {
   /** The stored document. */
   readonly base: readonly Uint8Array[]
   readonly schema: Schema<S>
-  /** Loads a document under a new actor. */
-  readonly load: (parts: readonly Uint8Array[]) => BareDoc<S>
+  /** Loads a document under a new actor. It has the level of the edits, unless they have been converted. */
+  readonly load: (parts: readonly Uint8Array[], isConverted?: boolean) => BareDoc<S>
+  /** Set if the caller can hold the edits back until both documents have the same migrations. */
+  readonly migrating?: { readonly types: TypeTable | undefined }
 }
 
 export interface Reseeded {
@@ -22,6 +26,9 @@ export interface Reseeded {
   readonly isRepeated?: true
   /** The indices in the history of the edits that are invalid in the stored document. */
   readonly failed?: readonly number[]
+  readonly unconverted?: readonly Unconverted[] | undefined
+  /** Set if nothing can be sent until the stored document is migrated, or the device has a later release. */
+  readonly waits?: true
 }
 
 export type Reseeder = <S extends FieldSpecs>(reseeding: Reseeding<S>) => Reseeded

@@ -2,7 +2,7 @@
 
 import { isSame, type Target } from '../kernel/repetition.ts'
 import type { RepeatedEdits } from '../repeat/edits.ts'
-import { idsIn, type SeedNames } from './names.ts'
+import type { SeedNames } from './names.ts'
 
 /** One value in the device's seed, after the device's edits, and in the stored document. */
 export interface Versions<T = Target> {
@@ -41,8 +41,8 @@ export class Grafting {
     this.names = names
     this.again = again
     const added = new Map<string, number>()
-    for (const id of idsIn(root.edited)) added.set(id, (added.get(id) ?? 0) + 1)
-    for (const id of idsIn(root.own)) added.set(id, (added.get(id) ?? 0) - 1)
+    for (const id of names.idsIn(root.edited)) added.set(id, (added.get(id) ?? 0) + 1)
+    for (const id of names.idsIn(root.own)) added.set(id, (added.get(id) ?? 0) - 1)
     for (const [id, count] of added) if (count > 0) this.#referenced.add(names.resolve(id))
   }
 
@@ -60,7 +60,7 @@ export class Grafting {
   #write(graft: Graft | undefined): void {
     if (!graft || !this.#unwritten.delete(graft)) return
     this.#write(graft.parent)
-    for (const id of idsIn(graft.content)) this.#write(this.#byId.get(this.names.resolve(id)))
+    for (const id of this.names.idsIn(graft.content)) this.#write(this.#byId.get(this.names.resolve(id)))
     graft.write()
   }
 }

@@ -8,15 +8,15 @@ import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import { type Graft, type Grafting, isEdited, type Versions } from './grafting.ts'
 import { elementsOf, type Item, itemOf, match, nodesOf } from './match.ts'
-import { isSeeded, seeds } from './names.ts'
+import { isSeeded } from './names.ts'
 import { rewind } from './rewind.ts'
 
 export function compareLists({ own, edited, stored }: Versions, grafting: Grafting): void {
-  const { again, queue } = grafting
+  const { names, again, queue } = grafting
   const purged = rewind(own, stored)
   const items = elementsOf(own).filter(({ id }) => !purged.has(id))
   const kept = new Map(elementsOf(edited).map((item) => [item.id, item]))
-  const found = match(items, elementsOf(stored), (id) => kept.has(id), seeds)
+  const found = match(items, elementsOf(stored), (id) => kept.has(id), names)
   grafting.isUnrelated &&= found.size === 0 && stored.ids().some(isSeeded)
   for (const [i, item] of items.entries()) {
     const { id, container, value } = item
@@ -72,7 +72,9 @@ function pairGraphKeys({ own, edited, stored }: Versions, { names }: Grafting): 
   const grouped = (map: Target, rename: (ends: string) => string): Map<string, Item[]> => {
     const groups = new Map<string, Item[]>()
     const counterOf = (key: string): number => Number.parseInt(idOf(key), 36)
-    const keys = map.keys().filter((key) => (map === own ? isSeeded(idOf(key)) : isSeeded(key) || !own.has(key)))
+    const keys = map
+      .keys()
+      .filter((key) => (map === own ? names.isMade(idOf(key)) : names.isMade(key) || !own.has(key)))
     for (const key of keys.sort((a, b) => counterOf(a) - counterOf(b))) {
       pushTo(groups, rename(key.slice(0, key.lastIndexOf('/') + 1)), itemOf(key, map[$.find](key)))
     }
@@ -80,7 +82,7 @@ function pairGraphKeys({ own, edited, stored }: Versions, { names }: Grafting): 
   }
   const others = grouped(stored, String)
   for (const [ends, items] of grouped(own, (text) => names.rename(text))) {
-    const found = match(items, others.get(ends) ?? [], (key) => !!edited?.has(key), seeds)
+    const found = match(items, others.get(ends) ?? [], (key) => !!edited?.has(key), names)
     for (const [a, b] of found) names.pair(idOf(a.id), idOf(b.id))
   }
 }
@@ -92,14 +94,14 @@ export function compareTrees({ own, edited, stored }: Versions<Tree>, grafting: 
   const { names, again, queue } = grafting
   // Nodes with chosen ids are found by these.
   const itemsOf = (tree: Tree): Item[] =>
-    nodesOf(tree).flatMap(({ id }) => (isSeeded(id) || !own.has(id) ? itemOf(id, contentOf(tree, id)) : []))
-  for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id), seeds)) names.pair(a.id, b.id)
+    nodesOf(tree).flatMap(({ id }) => (names.isMade(id) || !own.has(id) ? itemOf(id, contentOf(tree, id)) : []))
+  for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id), names)) names.pair(a.id, b.id)
   // A deleted node is restored instead of copied, or undoing its deletion would show it twice.
   const missing = itemsOf(own).filter(({ id }) => !stored.has(names.rename(id)))
   const deleted = [...stored[$.shape].all()].flatMap(({ id, shows }) =>
-    !shows && isSeeded(id) ? itemOf(id, stored[$.childAt](id) as Target | undefined) : [],
+    !shows && names.isMade(id) ? itemOf(id, stored[$.childAt](id) as Target | undefined) : [],
   )
-  for (const [a, b] of match(missing, deleted, () => false, seeds)) names.pair(a.id, b.id)
+  for (const [a, b] of match(missing, deleted, () => false, names)) names.pair(a.id, b.id)
   grafting.isUnrelated &&=
     nodesOf(stored).some(({ id }) => isSeeded(id)) && !nodesOf(own).some(({ id }) => stored.has(names.rename(id)))
   const grafts = new Map<TreeNode | undefined, Graft>()

@@ -1,11 +1,14 @@
 /** Repeats edits that were made on one seed in a document that began otherwise. See DESIGN.md. */
-import { isSeedActor, SEED_REPLICA } from '../causality/reserved-actors.ts'
+import { isReservedActor, isSeedActor, SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { offsetsOf } from '../codec/replace-bytes.ts'
+import { isOutdated } from '../conversion/outdated.ts'
+import type { Doc } from '../conversion/trial.ts'
 import type { BareDoc } from '../document/bare-doc.ts'
 import { openChange } from '../document/change.ts'
 import { hasAuthor } from '../document/migration-marks.ts'
+import { planOf, type Upgraded } from '../document/migration-plan.ts'
 import type { Reseeded, Reseeding } from '../document/reseeder.ts'
-import type { FieldSpecs } from '../document/schema.ts'
+import type { FieldSpecs, Schema } from '../document/schema.ts'
 import type { Anchoring } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Target } from '../kernel/repetition.ts'
@@ -25,30 +28,40 @@ import { addSeed } from './separate-seed.ts'
 import { TextComparison } from './text.ts'
 
 export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded {
-  const { history, schema, load, base } = reseeding
-  const target = load(base)
-  const [seed, ...edits] = history as [Uint8Array, ...Uint8Array[]]
-  const opened = edits.map((bytes) => openChange(bytes))
+  const { history, schema, base, migrating } = reseeding
+  const stored = reseeding.load(base)
+  const [seed, ...originals] = history as [Uint8Array, ...Uint8Array[]]
+  const opened = originals.map((bytes) => openChange(bytes))
   const { actor } = openChange(seed).header
   // Tabs of two releases may have put two seeds into the local document already.
   if (opened.some(({ actors }) => actors.some((each) => isSeedActor(each) && each !== actor))) return addSeed(reseeding)
-  const late = hasAuthor(target, SEED_REPLICA) ? undefined : seedFor(target, seed)
+  const plans = schema.migrations?.map(planOf) ?? []
+  const isAhead = opened.some((edit) => isOutdated(stored as Doc, edit, plans.length))
+  const upgraded =
+    migrating &&
+    (isAhead ? 'waits' : migrating.types && plans[0]?.upgradeSeeded?.(plans, migrating.types, history, stored as Doc))
+  if (upgraded === 'waits') return { changes: [], usesSeed: true, waits: true }
+  const own = (upgraded ?? { beginning: [seed], edits: originals, load: reseeding.load }) as Own<S>
+  const { beginning, edits, load } = own
+  const target = upgraded ? reseeding.load(base, true) : stored
+  const late = upgraded || hasAuthor(target, SEED_REPLICA) ? undefined : seedFor(target, seed)
   if (late && openChange(late).header.actor === actor) return { changes: history, usesSeed: true }
   if (late) target.apply(late)
-  const final = load(history)
+  const final = load([...beginning, ...edits])
   const { again, grafted, isUnrelated }: Paired =
     target.known(actor) > 0
       ? { again: new RepeatedEdits({ anchoring: anchoringIn(schema) }) }
-      : pair(reseeding, final, target)
+      : pair(schema, own, final, target)
   // An unrelated seed doubles nothing, and unlike a graft, it is added only once if several devices bring it.
-  if (grafted && isUnrelated) return addSeed(reseeding)
+  if (grafted && isUnrelated && !upgraded) return addSeed(reseeding)
   const series = new RepeatedSeries<S, { bytes: Uint8Array; index: number }>({
-    load: () => load([seed]),
-    tools: concurrentTools(final, isSeedActor),
+    load: () => load(beginning),
+    tools: concurrentTools(final, isReservedActor),
     again,
     target,
   })
-  for (const [i, bytes] of edits.entries()) series.repeat({ bytes, index: i + 1 })
+  // Conversions count as part of the last edit.
+  for (const [i, bytes] of edits.entries()) series.repeat({ bytes, index: Math.min(i + 1, originals.length) })
   series.flush()
   const storesIds = opened.some(({ bytes, payloadAt }) =>
     ID_MARKS.some((mark) => !offsetsOf(bytes, mark, payloadAt).next().done),
@@ -59,10 +72,14 @@ export function reseed<S extends FieldSpecs>(reseeding: Reseeding<S>): Reseeded 
     sources: made.map(({ edit }) => edit.index),
     // Partial edits lose nothing: they concern records that their author deleted later, or moves that make a cycle.
     failed: series.incomplete.filter(({ outcome }) => outcome === 'failed').map(({ edit }) => edit.index),
+    unconverted: upgraded?.unconverted,
     isRepeated: true,
-    usesSeed: storesIds || !!grafted || !!late,
+    usesSeed: storesIds || !!grafted || !!late || !!upgraded,
   }
 }
+
+/** The device's document. */
+interface Own<S extends FieldSpecs> extends Pick<Upgraded, 'beginning' | 'edits'>, Pick<Reseeding<S>, 'load'> {}
 
 interface Paired {
   readonly again: RepeatedEdits
@@ -73,17 +90,18 @@ interface Paired {
 
 /** Prepares a document that lacks the seed for the edits that were made on it. */
 function pair<S extends FieldSpecs>(
-  { history, schema, load }: Reseeding<S>,
+  schema: Schema<S>,
+  { beginning, edits: [firstEdit], load }: Own<S>,
   final: BareDoc<S>,
   target: BareDoc<S>,
 ): Paired {
-  const [seed, firstEdit] = history as [Uint8Array, Uint8Array?]
-  const names = new SeedNames(openChange(seed).header.actor, target.actor.id)
+  const actors = [final, target].flatMap((doc) => [...doc.version().entries()].map(([actor]) => actor))
+  const names = new SeedNames(openChange(beginning[0] as Uint8Array).header.actor, target.actor.id, actors)
   const again = new RepeatedEdits({
     anchoring: renamingAnchors(anchoringIn(schema)),
     rename: (text) => names.rename(text),
   })
-  const docs = [load([seed]), final, target]
+  const docs = [load(beginning), final, target]
   const [own, edited, stored] = docs.map((doc) => doc.find([])) as [Target, Target, Target]
   const root = { own, edited, stored }
   // The edits keep their times, and must win over the seeded values that come with them.

@@ -12,7 +12,6 @@ import { INSIDE } from '../rich/names.ts'
 import { takenIds } from '../types/new-ids.ts'
 import type { Text } from '../types/text.ts'
 import type { Grafting, Versions } from './grafting.ts'
-import { isSeeded } from './names.ts'
 import { rewind } from './rewind.ts'
 import { type Range, TextComparison } from './text.ts'
 
@@ -51,7 +50,9 @@ function pairFormats(formats: readonly [Format[], Format[]], characters: readonl
     const [first, end] = [from < 0 ? from : rankOf(from), rankOf(to)]
     return first === end ? undefined : `${first} ${end} ${name}`
   }
-  const stored = new Map(formats[1].filter(({ key }) => isSeeded(key)).map((format) => [keyOf(format, 1), format.key]))
+  const stored = new Map(
+    formats[1].filter(({ key }) => names.isMade(key)).map((format) => [keyOf(format, 1), format.key]),
+  )
   for (const format of formats[0]) {
     const other = stored.get(keyOf(format, 0) ?? '')
     if (other) names.pair(format.key, other)
@@ -62,7 +63,7 @@ function offerContainers({ own, stored }: Versions, grafting: Grafting): void {
   const { ids } = grafting.again
   const [source, target] = [mapOf(own, 'containers'), stored[$.childAt]('containers', tags.ormap) as Target]
   for (const id of source?.keys() ?? []) {
-    if (!isSeeded(id) || target.has(ids.renamed(id))) continue
+    if (!grafting.names.isMade(id) || target.has(ids.renamed(id))) continue
     const write = (): void => {
       for (const key of [id, id + PARENT]) {
         const value = source?.getLww(key)

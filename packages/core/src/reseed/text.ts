@@ -142,10 +142,11 @@ export class TextComparison {
     return (this.#typed.get(end) ?? '\n') !== '\n'
   }
 
-  #pair(own: number, stored: number): void {
+  /** @param isSure whether the whole line is equal, without which a migrated text may be what a person has written. */
+  #pair(own: number, stored: number, isSure = false): void {
     const [id, other] = [this.#ownIds[own], this.#storedIds[stored]]
     // A deletion must not reach what a person has typed.
-    if (!id || !other || !(this.#kept.has(id) || isSeeded(other))) return
+    if (!id || !other || !(this.#kept.has(id) || (isSure ? this.#grafting.names.isMade : isSeeded)(other))) return
     this.characters.push([own, stored])
     this.#grafting.again.ids.pair([id], [other])
   }
@@ -154,7 +155,7 @@ export class TextComparison {
     this.lines.push([own.marker, stored.marker])
     let [next, shift] = [own.marker, stored.marker - own.marker]
     const pairUntil = (end: number): void => {
-      for (; next < end; next += 1) this.#pair(next, next + shift)
+      for (; next < end; next += 1) this.#pair(next, next + shift, own.text === stored.text)
     }
     for (const { at, count, inserted } of wordChanges(own.text, stored.text)) {
       pairUntil(own.marker + 1 + at)

@@ -281,13 +281,14 @@ export class BareRemote {
     else this.#attempt(() => this.#apply(restored, version))
   }
 
-  /** Runs a task, turning a core error into a refusal of this document so that the others keep syncing. */
+  /** Runs a task, turning a core error or `outdated` into a refusal of this document, so that others keep syncing. */
   #attempt(task: () => void): void {
     try {
       task()
     } catch (error) {
-      if (!(error instanceof CoreError)) throw error
-      this.fail(refusalOf(error), error.message)
+      if (error instanceof CoreError) this.fail(refusalOf(error), error.message)
+      else if (error instanceof SessionRefusal && error.code === 'outdated') this.fail(error.code, error.message)
+      else throw error
     }
   }
 
