@@ -1,8 +1,9 @@
 /** Edits that an earlier release of an application makes to a migrated document. */
 import { defineMigration, defineSchema, list, lww, struct, text } from '@joinery/core'
-import { closingReplica } from '@joinery/core/internal'
+import { closingReplica, typesOfMigrations } from '@joinery/core/internal'
 import { emptyMigration } from '@joinery/core/internal/migration-change'
 import { beforeEach, expect, it, onTestFinished } from 'vitest'
+import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startServer } from '../../../server/test/live/harness.ts'
 import { handles } from '../../src/document/documents.ts'
 import { type Client, refusalText } from '../../src/index.ts'
@@ -91,6 +92,25 @@ it('typing in an old tab arrives whole while a new one converts it', async () =>
     if (end % 8 === 0) await until(() => current.root.notes.length > end - 8)
   }
   await expect.poll(() => `${current.root.notes}`).toBe(sentence)
+})
+
+it('toJSON() never has the type of another release', async () => {
+  const current = await load(client(url, 'ben'), third)
+  current.change(({ notes }) => notes.insert(0, 'new'))
+  await current.saved()
+  const types = typesOfMigrations(third.migrations ?? [])
+  const old = client(url, 'cat').open('deals', first, { types })
+  await old.loaded
+  expect(old.toJSON()).toEqual({})
+
+  const offline = origin.openTab({ url: closedUrl })
+  const written = offline.open('other', first)
+  await written.ready
+  written.change(({ notes }) => notes.set('old'))
+  await written.close()
+  const unmigrated = offline.open('other', third)
+  await unmigrated.ready
+  expect(unmigrated.toJSON()).toEqual({})
 })
 
 it('a release in between waits for the last one', async () => {

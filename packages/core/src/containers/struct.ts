@@ -8,7 +8,7 @@ import { LazyContainer } from '../kernel/lazy-container.ts'
 import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import type { Path } from '../kernel/patch.ts'
-import { jsonBy, type Spec } from '../kernel/spec.ts'
+import { jsonBy, openSpecs, type Spec } from '../kernel/spec.ts'
 import * as tags from '../kernel/tags.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
@@ -127,7 +127,7 @@ export class Struct extends LazyContainer implements Parent {
   [$.jsonOf](specs: Readonly<Record<string, Spec>>): JsonValue {
     const shown: Field[] = []
     for (const [name, fields] of this.#fields) {
-      const field = shownOf(fields, specs[name]?.tag)
+      const field = shownOf(fields, Object.hasOwn(specs, name) ? specs[name] : undefined)
       if (field && !isTakenOut(field)) shown.push(field)
     }
     return Object.fromEntries(shown.sort(byName).map(({ name, container }) => [name, jsonBy(specs[name], container)]))
@@ -274,15 +274,15 @@ const isTakenOut = ({ tag, container }: Field): boolean =>
 const byName = (a: Field, b: Field): number => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1)
 
 /**
- * Picks the visible field among fields with the same name: the one with the schema's type if it is not empty, otherwise
- * the non-empty one with the largest type tag that no migration has retired.
+ * Picks the visible field among fields with the same name: the non-empty one with the schema's type. Failing that,
+ * if the schema allows other types, the non-empty one with the largest type tag that no migration has retired.
  */
-function shownOf(fields: readonly Field[], tag: number | undefined): Field | undefined {
+function shownOf(fields: readonly Field[], spec: Spec | undefined): Field | undefined {
   let shown: Field | undefined
   for (const field of fields) {
     if (field.container.isBottom()) continue
-    if (field.tag === tag) return field
-    if (field.container[$.place].site.isRetired?.(field.container)) continue
+    if (field.tag === spec?.tag) return field
+    if ((spec && !openSpecs.has(spec)) || field.container[$.place].site.isRetired?.(field.container)) continue
     if (!shown || field.tag > shown.tag) shown = field
   }
   return shown

@@ -3,7 +3,7 @@ import { withDefaults } from '../defaults/record.ts'
 import { json } from '../document/json-values.ts'
 import * as types from '../document/schema.ts'
 import { refuse } from '../errors.ts'
-import type { Spec } from '../kernel/spec.ts'
+import { openSpecs, type Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { TypedField } from './handle-types.ts'
 import { type Warn, withWarnings } from './hidden-values.ts'
@@ -109,6 +109,7 @@ class Builder {
     const fields: types.FieldSpecs = Object.fromEntries(
       [...parts].map(([name, part]) => [name, this.#below(outline, part)]),
     )
+    for (const field of Object.values(fields)) openSpecs.add(field)
     const { required, additionalProperties, patternProperties } = outline.schema
     const isValue = (name: string): boolean => parts.has(name) && fields[name]?.tag === tags.lww
     const containers = [...parts.keys()].filter((name) => !isValue(name))

@@ -92,3 +92,6 @@ export function specIn(types: TypeTable | undefined, tag: number): Spec<Containe
 
 /** The specs created by `struct`, as opposed to other types that are stored as structs but have their own handles. */
 export const recordSpecs: WeakSet<Spec> = new WeakSet()
+
+/** The specs of fields that may be stored with another type, as when a JSON Schema allows `null` for an object. */
+export const openSpecs: WeakSet<Spec> = new WeakSet()

@@ -43,7 +43,7 @@ const edits = fc.array(edit, { minLength: NAMES.length, maxLength: NAMES.length 
 const runs = { seed: 39, numRuns: process.env.JOINERY_SOAK ? 300 : 8 }
 const cases = CONTAINERS.flatMap((where) => Object.entries(KINDS).map(([name, kind]) => ({ where, name, kind })))
 
-describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
+describe.each(cases)('a migration to $name in a $where', ({ where, name: to, kind }) => {
   const migration = migrationOf(kind, where)
   const converted = (name: string): Shape => ({ ...original(name), ...kind.convert(original(name)) })
 
@@ -147,7 +147,11 @@ describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
     expect(Object.keys(shapesIn(doc.root, where))).toEqual(['b', 'c', 'd'])
     undo.undo()
     const { a } = shapesIn(openBoard('reader', kind, doc.snapshot()).root, where)
-    expect(a).toEqual(where === 'tree' ? converted('a') : original('a'))
+    expect(a).toEqual(
+      where === 'tree'
+        ? converted('a')
+        : { ...original('a'), ...(to === 'another type' && where !== 'json' && { label: undefined }) },
+    )
   })
 })
 
