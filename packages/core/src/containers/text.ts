@@ -1,6 +1,7 @@
 /** A text. It tells `Spacing` about its edits, and writes separators around each word that replaces another. */
 
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import { textDifference } from '../codec/difference.ts'
 import { isWellFormed } from '../codec/utf8.ts'
 import { rewriteText } from '../diff/text.ts'
 import { needsSpace } from '../diff/words.ts'
@@ -47,12 +48,28 @@ export class Text extends TextContent {
   /** The first unit of the range that successive deletions have removed, and its position. */
   #replaced: number | undefined
   #replacedAt = 0
+  /** The own unit before the caret, if the last `set` has added or removed one character. */
+  #typed: number | undefined
 
   /** Replaces the whole text. In a document, only the changed words are written. */
   override set(text: string): void {
     // The base class refuses a malformed text, and writes the fixed bytes of a seed or migration.
     if (this[$.place].site.format !== 2 || isReproducible(this) || !isWellFormed(text)) super.set(text)
-    else rewriteText(this, 0, this.toString(), text)
+    else this.#rewrite(this.toString(), text)
+  }
+
+  /** A form may set its text on every key. Replacing the word each time would make the text ten times as large. */
+  #rewrite(present: string, wanted: string): void {
+    const { start, end } = textDifference(present, wanted)
+    const [removed, added] = [present.slice(start, present.length - end), wanted.slice(start, wanted.length - end)]
+    const isKey = removed.length + added.length === 1
+    const unitBefore = (caret: number) => (isKey && caret > 0 ? unitAt(this, caret - 1) : undefined)
+    const continues = this.#typed !== undefined && this.#typed === unitBefore(start + removed.length)
+    if (!continues || !/\p{L}/u.test(removed + added)) rewriteText(this, 0, present, wanted)
+    else if (added) this.insert(start, added)
+    else this.delete(start, 1)
+    const unit = unitBefore(start + added.length)
+    this.#typed = unit !== undefined && dotActor(unit) === SELF ? unit : undefined
   }
 
   /** @internal */

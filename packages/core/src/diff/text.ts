@@ -1,5 +1,5 @@
 /** The edits that turn a plain text into another. */
-import { type Difference, textDifference } from '../codec/difference.ts'
+import { textDifference } from '../codec/difference.ts'
 import type { TextContent } from '../containers/text-content.ts'
 import * as $ from '../kernel/members.ts'
 import { type TextChange, WORDS_AND_DATES, wordChanges } from './words.ts'
@@ -7,21 +7,7 @@ import { type TextChange, WORDS_AND_DATES, wordChanges } from './words.ts'
 /** Diffs two texts by words. */
 export function textChanges(before: string, after: string): TextChange[] {
   if (before === after) return []
-  return wordChanges(before, after, WORDS_AND_DATES).map(({ at, count, inserted }) => {
-    const { start, end } = keptEnds(before.slice(at, at + count), inserted)
-    const added = inserted.slice(start, inserted.length - end)
-    return withSpaceBehind(before, { at: at + start, count: count - start - end, inserted: added })
-  })
-}
-
-/**
- * Returns how much of a changed word stays at each end: nothing, unless a single letter was added or removed, as when a
- * form saves on every key.
- */
-export function keptEnds(before: string, after: string): Difference {
-  const kept = textDifference(before, after)
-  const [removed, added] = [before, after].map((word) => word.slice(kept.start, word.length - kept.end))
-  return (removed && added) || /\d|\S\S/.test(`${removed}${added}`) ? { start: 0, end: 0 } : kept
+  return wordChanges(before, after, WORDS_AND_DATES).map((change) => withSpaceBehind(before, change))
 }
 
 /** Makes added or removed words take the space behind them. If writers chose differently, words would run together. */

@@ -39,6 +39,30 @@ describe.each(transfers)('by %s', (by) => {
     return people
   }
 
+  test.each([
+    ['receive', 'received', 'get', ['get', 'received']],
+    ['cat', 'cats', 'cart', ['cart', 'cats']],
+    ['cat', 'cats', 'cats', ['cats']],
+    ['carts', 'cart', 'cats', ['cart', 'cats']],
+  ])('setting %s to %s and %s replaces the word, although a letter would do', (word, first, second, words) => {
+    const { ann, ben, sync } = holding(word)
+    ann.edit(({ notes }) => notes.set(first))
+    ben.edit(({ notes }) => notes.set(second))
+    expect(`${sync().notes}`.split(' ').sort()).toEqual(words)
+  })
+
+  test('a form that sets its text on every key replaces a word once', () => {
+    const { ann, ben, sync } = holding('cat')
+    const idsAfter = (word: string) => {
+      ann.edit(({ notes }) => notes.set(word))
+      return ann.doc.root.notes.ids()
+    }
+    const [first, ...later] = ['catc', 'catcj', 'catc', 'catch'].map(idsAfter)
+    for (const ids of later) expect(ids.slice(0, 4)).toEqual(first)
+    ben.edit(({ notes }) => notes.set('dog'))
+    expect(`${sync().notes}`.split(' ').sort()).toEqual(['catch', 'dog'])
+  })
+
   test.each(corrections)('a correction by %s and any equal one show once', (_, first) => {
     for (const [, second] of corrections) {
       const { ann, ben, cem, sync } = holding('a teh b')

@@ -1,6 +1,6 @@
-/** Matches the characters of two rich texts, by comparing whole blocks first, then words, then letters. */
+/** Matches the characters of two rich texts, by comparing whole blocks first, and then words. */
 import type { Block } from '@joinery/core'
-import { commonPairs, gapsOf, keptEnds, type Pair, tokensOf } from '@joinery/core/internal/diff'
+import { commonPairs, gapsOf, type Pair, tokensOf } from '@joinery/core/internal/diff'
 import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
 
@@ -163,25 +163,12 @@ export class Aligner {
     const isAtEdge = ([i, k]: Pair): boolean => i + k === 0 || (i === a.length - 1 && k === b.length - 1)
     const isKept = ({ key, start }: Token): boolean => key !== ' ' || this.#options.keepsSpace(start)
     const pairs = all.filter((pair) => isKept(a[pair[0]] as Token) || isAtEdge(pair))
-    let used: Pair = [0, 0]
-    for (const { start, next, ...gap } of gapsOf(a, b, pairs)) {
-      if (this.#pairLetters(gap.a, gap.b)) used = [start[0] + 1, start[1] + 1]
-      if (next === undefined) continue
-      const [from, to] = [a[next[0]] as Token, b[next[1]] as Token]
+    for (const [i, k] of pairs) {
+      const [from, to] = [a[i] as Token, b[k] as Token]
       this.#pair(from.start, to.start, to.text.length)
-      used = [next[0] + 1, next[1] + 1]
     }
-    return used
-  }
-
-  /** Matches the common prefix and suffix of a word that was extended or shortened. */
-  #pairLetters([from]: readonly Token[], [to]: readonly Token[]): boolean {
-    if (from === undefined || to === undefined || from.text === to.text) return false
-    const { start, end } = keptEnds(from.text, to.text)
-    if (start + end === 0) return false
-    this.#pair(from.start, to.start, start)
-    this.#pair(from.start + from.text.length - end, to.start + to.text.length - end, end)
-    return true
+    const [i, k] = pairs.at(-1) ?? [-1, -1]
+    return [i + 1, k + 1]
   }
 
   /** Matches each block by its first surviving character. Blocks without surviving text are matched in order. */
