@@ -16,6 +16,7 @@ export { canonicalText } from './codec/value-key.ts'
 export { insertTyped } from './containers/text.ts'
 export { storedParts, type Unsent } from './conversion/batches.ts'
 export { closingReplica, closureBy } from './conversion/closed-fields.ts'
+export { knownSchemas } from './conversion/known-schemas.ts'
 export { ANY_LEVEL, atLevel, levelOf, schemaLevel, withLevel } from './conversion/levels.ts'
 export { isClosed, isOutdated } from './conversion/outdated.ts'
 export {

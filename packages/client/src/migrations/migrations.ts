@@ -1,6 +1,6 @@
 /** Brings an open document up to its migrations and its seed. The code that runs them comes with their definitions. */
 
-import type { Schema, Seed, TypeTable } from '@joinery/core'
+import type { FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
 import {
   type ConversionHost,
   type Converter,
@@ -14,9 +14,10 @@ import {
 import { ClientError } from '@joinery/http-client/common'
 import { migrateDocument } from '@joinery/http-client/document-requests'
 import type { ClientFeature } from '../client/parts.ts'
-import { contentCipherOf } from '../document/context.ts'
+import { contentCipherOf, type ReplicaOptions } from '../document/context.ts'
 import { mayWrite } from '../local/may-write.ts'
 import { connectWaitMs } from '../local/retry.ts'
+import type { DocReplica } from '../local/storage-provider.ts'
 import { withCredentials } from '../requests/with-credentials.ts'
 
 /** By the code of the server's problem, or else by that of the error. */
@@ -37,36 +38,17 @@ export const migrations: ClientFeature = {
     let state: MigrationRun<ClientError> | undefined
     let planned: Seed | undefined
     let convert: Converter | undefined
-    const cipher = () => contentCipherOf(context, id)
-    const send = (change: Uint8Array, level?: number): Promise<void> =>
-      withCredentials(context, (options) => migrateDocument(id, change, options, level))
-    const submit = async (change: Uint8Array, isHeld?: true) =>
-      send((await cipher()?.migration(change, isHeld)) ?? change)
     const start = (): void => {
       const { schema, seed, type } = document.replicas.options
       const { migrations = [] } = schema
       planned = seed
       // Only a back end begins a document without its seed, and it cannot write an encrypted one.
-      const seeds = seed && type === 'doc' && !cipher() ? [seed] : []
+      const seeds = seed && type === 'doc' && !contentCipherOf(context, id) ? [seed] : []
       const plans = [...migrations, ...seeds].map(planOf)
       state?.close()
       const { replica } = document
       const onStatus = (): void => document.touch()
-      const host: ConversionHost<ClientError> = {
-        replica,
-        types: document.options.types ?? typesOfMigrations(migrations),
-        mayWrite: () => !replica.access || mayWrite(replica.access),
-        submit,
-        invalid: (message, cause) => new ClientError('CLIENT_ARGUMENT', message, { cause }),
-        failureOf,
-        warn: (problem, cause) => console.warn(`Joinery: in document "${id}", ${problem}:`, cause),
-        retryLater: (failures, run) => context.host.setTimer(connectWaitMs(context, failures), run),
-        onStatus,
-        lock: () => context.tabs?.lock?.(`convert/${id}`),
-        unsent: () => (cipher() ?? replica).unsent?.() as Promise<Unsent>,
-        send,
-        stash: (edit) => void replica.stash?.([cipher()?.seal(edit) ?? edit]),
-      }
+      const host = hostOf(document.options, replica, onStatus)
       state = plans[0]?.start(plans, host)
       convert = plans[0]?.converter?.(plans, host)
       if (!state) return
@@ -87,6 +69,44 @@ export const migrations: ClientFeature = {
       close: () => state?.close(),
     }
   },
+}
+
+type Options = Pick<ReplicaOptions<FieldSpecs>, 'id' | 'context' | 'schema' | 'types'>
+
+/** Returns the converter for a replica without a handle. The keys of an encrypted document come with its handle. */
+export function converterOf(options: Options, replica: DocReplica<FieldSpecs>): Converter | undefined {
+  const plans = contentCipherOf(options.context, options.id) ? [] : (options.schema.migrations?.map(planOf) ?? [])
+  return plans[0]?.converter?.(
+    plans,
+    hostOf(options, replica, () => {}),
+  )
+}
+
+function hostOf(
+  { id, context, schema, types }: Options,
+  replica: DocReplica<FieldSpecs>,
+  onStatus: () => void,
+): ConversionHost<ClientError> {
+  const cipher = () => contentCipherOf(context, id)
+  const send = (change: Uint8Array, level?: number): Promise<void> =>
+    withCredentials(context, (options) => migrateDocument(id, change, options, level))
+  const submit = async (change: Uint8Array, isHeld?: true) =>
+    send((await cipher()?.migration(change, isHeld)) ?? change)
+  return {
+    replica,
+    types: types ?? typesOfMigrations(schema.migrations ?? []),
+    mayWrite: () => !replica.access || mayWrite(replica.access),
+    submit,
+    invalid: (message, cause) => new ClientError('CLIENT_ARGUMENT', message, { cause }),
+    failureOf,
+    warn: (problem, cause) => console.warn(`Joinery: in document "${id}", ${problem}:`, cause),
+    retryLater: (failures, run) => context.host.setTimer(connectWaitMs(context, failures), run),
+    onStatus,
+    lock: () => context.tabs?.lock?.(`convert/${id}`),
+    unsent: () => (cipher() ?? replica).unsent?.() as Promise<Unsent>,
+    send,
+    stash: (edit) => void replica.stash?.([cipher()?.seal(edit) ?? edit]),
+  }
 }
 
 function failureOf(error: unknown): MigrationFailure | undefined {

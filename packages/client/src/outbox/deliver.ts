@@ -1,10 +1,11 @@
 /** Sends the stored edits of one closed document, through an ordinary replica. */
-import { CoreError, type FieldSpecs } from '@joinery/core'
-import { standInSchema } from '@joinery/core/internal'
+import { CoreError, type FieldSpecs, type Schema } from '@joinery/core'
+import { type Converter, knownSchemas, standInSchema } from '@joinery/core/internal'
 import type { Listeners } from '../common/listeners.ts'
 import type { ReplicaOptions } from '../document/context.ts'
 import { splitSeed } from '../local/pending-changes.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
+import { converterOf, migratingOptions } from '../migrations/migrations.ts'
 import type { Background } from './background.ts'
 import type { StoredEdits } from './stored-edits.ts'
 
@@ -19,10 +20,8 @@ export interface Delivery extends Pick<ReplicaOptions<FieldSpecs>, 'id' | 'conte
 }
 
 /** Returns undefined if the delivery was cancelled, or the application has taken over. */
-export async function deliver(
-  background: Background,
-  { id, context, type, options, isWanted, saved }: Delivery,
-): Promise<Outcome | undefined> {
+export async function deliver(background: Background, delivery: Delivery): Promise<Outcome | undefined> {
+  const { id, context, type, options, isWanted, saved } = delivery
   let failure: Outcome = 'refused'
   const schemaless: ReplicaOptions<FieldSpecs>['schemaless'] = {
     // Only the application's seed can move edits to another seed. Sending both seeds would double content.
@@ -35,14 +34,28 @@ export async function deliver(
   }
   const shape = options ?? (type && { schema: standInSchema(), type, types: undefined, seed: undefined, schemaless })
   if (!shape) return 'needs-handle'
-  return background.run({ ...shape, id, context }, isWanted, async (replica, until) => {
-    await until(() => replica.isLive || replica.refusal)
-    try {
-      await replica.saved()
-      if (options && !replica.refusal && replica.refusedCount === 0) saved.emit(id, replica.doc.root)
-    } catch {
-      // A refusal is returned below. The caller reads from the storage what was stashed or is still pending.
-    }
-    return replica.refusal ? failure : 'attempted'
+  let convert: Converter | undefined
+  let schema: Schema | undefined
+  const all = { ...shape, id, context }
+  const outcome = await background.run(
+    { ...all, convert: (unmerged) => convert?.(unmerged) },
+    isWanted,
+    async (replica, until) => {
+      convert = converterOf(all, replica)
+      await until(() => replica.isLive || replica.refusal)
+      try {
+        await replica.saved()
+        if (options && !replica.refusal && replica.refusedCount === 0) saved.emit(id, replica.doc.root)
+      } catch {
+        // A refusal is returned below. The caller reads from the storage what was stashed or is still pending.
+      }
+      if (!options && replica.refusal?.code === 'outdated') schema = knownSchemas.find?.(replica.doc)
+      return replica.refusal ? failure : 'attempted'
+    },
+  )
+  if (!outcome || !schema) return outcome
+  return deliver(background, {
+    ...delivery,
+    options: { schema, type: shape.type, types: undefined, seed: undefined, ...migratingOptions(schema) },
   })
 }

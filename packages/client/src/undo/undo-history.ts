@@ -5,7 +5,7 @@
 
 import { type ActorId, type JsonValue, typedIn, type UndoManner } from '@joinery/core'
 import type { GestureUndoManager } from '@joinery/core/internal'
-import { undoManagerOf } from '@joinery/core/internal'
+import { planOf, undoManagerOf } from '@joinery/core/internal'
 import { contentCipherOf } from '../document/context.ts'
 import type { Document } from '../document/documents.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
@@ -18,6 +18,8 @@ type Undoable = Document['replica']['doc']
 interface KeptSteps {
   readonly life: string
   readonly steps: JsonValue
+  /** How many of the schema's migrations the document had. */
+  readonly level?: number | undefined
 }
 
 export class UndoHistory {
@@ -25,6 +27,8 @@ export class UndoHistory {
   #of: Undoable | undefined
   #manager: GestureUndoManager | undefined
   #cancel: (() => void) | undefined
+  /** See `KeptSteps`. */
+  #level: number | undefined
   #isResumed = false
   #isWanted = false
   /** Ends the most recently started undo step. */
@@ -98,8 +102,14 @@ export class UndoHistory {
       // Reopen the step, so that the rest of the gesture is still grouped.
       if (isStepOpen) this.#manager.beginStep()
       this.#of = doc
+      this.#prune(doc)
     }
     return this.#manager
+  }
+
+  #prune(doc: Undoable): void {
+    const plans = this.#document.options.schema.migrations?.map(planOf)
+    this.#level = plans?.[0]?.pruneUndo?.(plans, doc, this.#level)
   }
 
   /** Loads the saved undo steps. Call this after the document has loaded and before its first change. */
@@ -113,6 +123,8 @@ export class UndoHistory {
     if (kept?.life === doc.incarnation) {
       this.#manager = this.#open(doc, kept.steps)
       this.#of = doc
+      this.#level = kept.level
+      this.#prune(doc)
     } else if (this.#isWanted) this.#current()
     if (this.#end) this.#manager?.beginStep()
   }
@@ -162,6 +174,8 @@ export class UndoHistory {
     if (!this.#manager) return
     // Create the undo manager for a replaced document now, so that it records the next change.
     this.#current(gone)
+    const { replica, options } = this.#document
+    if (this.#level !== options.schema.migrations?.length) this.#prune(replica.doc)
     this.#cancel ??= this.#document.context.host.setTimer(
       this.#document.context.limits.markDelayMs,
       () => void this.flush(),
@@ -190,7 +204,8 @@ export class UndoHistory {
   #text(): string | undefined {
     const { undoStepsMax, undoTextLengthMax } = this.#document.context.limits
     for (let most = undoStepsMax; most >= 1; most = Math.floor(most / 2)) {
-      const kept: KeptSteps = { life: this.#document.replica.doc.incarnation, steps: this.#current().steps(most) }
+      const steps = this.#current().steps(most)
+      const kept: KeptSteps = { life: this.#document.replica.doc.incarnation, steps, level: this.#level }
       const text = JSON.stringify(kept)
       if (text.length <= undoTextLengthMax) return text
     }

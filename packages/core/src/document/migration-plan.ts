@@ -117,7 +117,17 @@ export interface MigrationPlan {
    * Returns undefined if the edits have the form of the stored document, and `waits` if that has to be migrated first.
    * @param history a seed, followed by the edits that were made on it.
    */
-  upgradeSeeded?(plans: readonly MigrationPlan[], types: TypeTable, history: readonly Uint8Array[], stored: Doc): Upgraded | 'waits' | undefined
+  upgradeSeeded?(
+    plans: readonly MigrationPlan[],
+    types: TypeTable,
+    history: readonly Uint8Array[],
+    stored: Doc,
+  ): Upgraded | 'waits' | undefined
+  /**
+   * Removes the document's undo steps in fields that a later migration concerns. Returns its number of migrations.
+   * @param earlier what the last call for these steps has returned.
+   */
+  pruneUndo?(plans: readonly MigrationPlan[], doc: Doc, earlier: number | undefined): number
   converter?<E>(plans: readonly MigrationPlan[], host: ConversionHost<E>): Converter
   /** Runs an open document's outstanding migrations whenever it is online and writable. */
   start<E>(plans: readonly MigrationPlan[], host: MigrationHost<E>): MigrationRun<E>

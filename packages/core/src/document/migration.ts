@@ -7,8 +7,10 @@ import { type ReplicaId, replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { converter } from '../conversion/converter.ts'
+import { learnSchema } from '../conversion/known-schemas.ts'
 import { migratedFields, type Watch } from '../conversion/migrated-fields.ts'
 import { upgradeSeeded } from '../conversion/seeded.ts'
+import { pruneUndo } from '../conversion/undo-steps.ts'
 import type { Container, TypeTable } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
@@ -123,6 +125,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
       runAs: (author, snapshot, known, watch) => run(snapshot, { known, author, watch }),
     },
     upgradeSeeded,
+    pruneUndo,
     converter,
     start: (plans, host) => new Migrator(plans, host),
     retirements: (position) =>
@@ -134,6 +137,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   const migration = { name, to, types, isDone, change, [PLAN]: plan } as Migration<To>
   const all = [...(from.migrations ?? []), ...(to.migrations ?? []), migration]
   Object.assign(to, { migrations: [...new Map(all.map((each) => [each.name, each])).values()] })
+  learnSchema(to)
   return migration
 }
 
