@@ -1,5 +1,16 @@
 /** A device begins a document offline that the server has with the seed of a release before or after a migration. */
-import { defineMigration, defineSchema, defineSeed, list, lww, orMap, struct, text, tree } from '@joinery/core'
+import {
+  defineMigration,
+  defineSchema,
+  defineSeed,
+  list,
+  lww,
+  orMap,
+  richText,
+  struct,
+  text,
+  tree,
+} from '@joinery/core'
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import { startServer } from '../../../server/test/live/harness.ts'
@@ -146,7 +157,43 @@ describe('edits on the old seed', () => {
   })
 })
 
+it('edits on the old seed pass through several migrations, with those that the new release has added', async () => {
+  const last = defineSchema({ ...after.fields, notes: richText(), steps: tree(task) })
+  defineMigration({ name: 'steps', from: after, to: last }, (root, old) => {
+    root.notes.insert(0, `${old.notes}`)
+    for (const each of old.tasks) root.steps.create(each.toJSON())
+  })
+  const third = defineSeed(last, (root) => {
+    root.notes.insert(0, 'Write here')
+    for (const each of TODOS) root.steps.create(taskOf(each))
+  })
+  await editOffline(first, ({ notes, todos }) => {
+    notes.set('Write here today')
+    todos.at(0).done.set(false)
+    todos.delete(1)
+  })
+  await editOffline(third, ({ title }) => title.set('Tour'))
+  const doc = await create(third)
+  const own = open(origin.openTab(), third)
+  await own.loaded
+  await own.saved()
+  await expect.poll(() => `${doc.root.notes}`).toBe('Write here today')
+  await expect.poll(() => doc.toJSON().steps).toMatchObject([{ name: 'Plan', status: 'open' }, { name: 'Go' }])
+})
+
 describe('edits on the new seed', () => {
+  it('do not wait for a migration that concerns other fields', async () => {
+    const broken = defineSchema(after.fields)
+    defineMigration({ name: 'broken', from: before, to: broken }, (_, old) => {
+      if (old.notes.value) throw new Error('broken')
+    })
+    const seed = defineSeed(broken, ({ notes }) => notes.insert(0, 'Write here'))
+    const doc = await create(first)
+    await editOffline(seed, ({ title }) => title.set('Tour'))
+    open(origin.openTab(), seed)
+    await expect.poll(() => doc.root.title.value).toBe('Tour')
+  })
+
   it.each(['migrated', 'unmigrated'])('change the old seed of a document that is %s', async (state) => {
     await editOffline(second, (root) => {
       root.notes.set('Type here today')

@@ -1,6 +1,7 @@
 /** Seeds can be compared only in one form, so a document that this device has begun is migrated before it is merged. */
 import { unnamed } from '../causality/reserved-actors.ts'
 import { type Change, openChange } from '../document/change.ts'
+import { writtenFields } from '../document/change-fields.ts'
 import { withIdsOf } from '../document/migration-change.ts'
 import type { MigrationHost, MigrationPlan, Step, Upgraded } from '../document/migration-plan.ts'
 import { inputOf, stepsOf } from '../document/migration-steps.ts'
@@ -19,8 +20,9 @@ export function upgradeSeeded(
   history: readonly Uint8Array[],
   stored: Doc,
 ): Upgraded | 'waits' | undefined {
-  if (dueStep(plans, stored)) return 'waits'
   const edits = history.slice(1).map((bytes) => openChange(bytes))
+  const names = [...new Set(edits.flatMap((edit) => writtenFields(edit).map(({ name }) => name)))]
+  if (dueStep(plans, stored) && plans.some((plan) => concerns(plan, names))) return 'waits'
   const isOld = ({ header }: Change): boolean => levelOf(header.actor) < plans.length
   if (!edits.some((edit) => isOld(edit) && isOutdated(stored, edit))) return undefined
   try {
@@ -32,6 +34,12 @@ export function upgradeSeeded(
   } catch (cause) {
     return refuse('CORE_PRECONDITION_FAILED', `a migration failed for the seed: ${cause}`)
   }
+}
+
+/** Whether a migration adds, changes or uses any of some root fields. */
+function concerns({ convertible, fields }: MigrationPlan, names: readonly string[]): boolean {
+  const used = fields?.() ?? []
+  return names.some((name) => used.includes(name) || !convertible?.from.fields[name])
 }
 
 /** Submits the next step of the server's document. Returns false if it has none, because this release is behind. */
