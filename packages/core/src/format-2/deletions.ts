@@ -22,9 +22,11 @@ import {
   clip,
   deletedOnce,
   ERASED,
+  EXPIRY,
   endOf,
   hides,
   isErased,
+  isExpired,
   joinRuns,
   type MarkedRun,
   type Range,
@@ -35,6 +37,12 @@ import { fromRows, markedRuns, toRows } from './state-rows.ts'
 
 /** A list or a text. Only lists have moves. */
 export type Host = Ordered<Content> & { readonly [$.moves]?: Moves }
+
+/**
+ * Whose deletions to cancel. `last` means this user's, or everybody's if there are none, because a client may have
+ * repeated the deletion under another actor.
+ */
+type Whose = 'own' | 'last' | 'all'
 
 const DELETED_HERE = /* @__PURE__ */ deletedOnce(SELF)
 
@@ -130,8 +138,10 @@ export class Deletions {
 
   /** Records a local deletion of ids that the host is hiding. @param kept the item of a record. */
   delete(first: number, count: number, kept?: Content): void {
-    if (this.#hasRestored || kept !== undefined) {
-      for (const piece of this.#table().pieces({ first, count })) this.#raise(piece, [SELF], piece.content ?? kept)
+    const { isExpiring } = this.#host[$.place].site.repairs
+    if (this.#hasRestored || kept !== undefined || isExpiring) {
+      for (const piece of this.#table().pieces({ first, count }))
+        this.#raise(piece, [isExpiring ? EXPIRY : SELF], piece.content ?? kept)
       return
     }
     const run = { first, count, mark: DELETED_HERE, content: undefined }
@@ -139,8 +149,15 @@ export class Deletions {
     this.#pending = added(this.#pending, run)
   }
 
-  /** Cancels this user's deletions of a range, or everybody's. Returns the parts that only a copy can restore. */
-  cancel(range: Range, content: Content, whose: 'own' | 'all'): Range[] {
+  /** Returns the parts of a range that have expired with the value around them. */
+  expired(range: Range): MarkedRun[] {
+    return this.#table()
+      .pieces(range)
+      .filter((piece): piece is MarkedRun => isExpired(piece.mark))
+  }
+
+  /** Cancels the deletions of a range, and its expiry. Returns the parts that only a copy can restore. */
+  cancel(range: Range, content: Content, whose: Whose): Range[] {
     const pieces = this.#table().pieces(range)
     for (const piece of pieces) {
       const offset = piece.first - range.first
@@ -150,12 +167,11 @@ export class Deletions {
     return pieces.filter(({ mark }) => mark === undefined || (whose === 'all' && isErased(mark)))
   }
 
-  #cancel(run: MarkedRun, content: Content, whose: 'own' | 'all'): void {
+  #cancel(run: MarkedRun, content: Content, whose: Whose): void {
     const { site } = this.#host[$.place]
     const counts = [...run.mark.counts]
-    const own = counts.filter(([actor]) => site.selves.has(actor))
-    // The user has no count if a client has repeated the deletion under another actor.
-    const cancelled = (whose === 'own' && own.length > 0 ? own : counts).filter(
+    const own = counts.filter(([actor]) => site.selves.has(actor) || (actor === EXPIRY && isExpired(run.mark)))
+    const cancelled = (whose === 'all' || (whose === 'last' && own.length === 0) ? counts : own).filter(
       ([, count]) => count % 2 === 1 && count < limits.dotCounterMax,
     )
     if (cancelled.length === 0) return
@@ -174,7 +190,14 @@ export class Deletions {
   #raise(piece: Piece, actors: readonly number[], content: Content | undefined, shownBy?: number): void {
     const counts = new Map(actors.map((actor) => [actor, (piece.mark?.counts.get(actor) ?? 0) + 1]))
     const seconds = content === undefined ? 0 : secondsOf(this.#host[$.place].site.time())
-    const row = { first: piece.first, count: piece.count, mark: { counts, seconds }, content, shownBy }
+    const mark = { counts, seconds }
+    const row = {
+      first: piece.first,
+      count: piece.count,
+      mark,
+      content: isExpired(mark) ? undefined : content,
+      shownBy,
+    }
     this.#set(piece.mark ? joinRuns(piece, row) : row)
     this.#pending = added(this.#pending, row)
   }
@@ -213,7 +236,7 @@ export class Deletions {
     // After loading a snapshot, only the counts tell who undid. A change that saw the undo deletes first.
     const isMissed =
       shownBy === undefined
-        ? !context && [...mark.counts.keys()].some((actor) => site.isOfDevice(actor))
+        ? !context && [...mark.counts.keys()].some((actor) => actor !== EXPIRY && site.isOfDevice(actor))
         : site.isOfDevice(dotActor(shownBy)) && !context?.has(shownBy)
     if (!isMissed) return
     const order = this.#order()

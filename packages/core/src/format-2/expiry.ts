@@ -23,7 +23,9 @@ const HOUR_MS = 3_600_000
 const PURGES_PER_CHANGE = 1000
 /** So much rewritten content counts as a further purge. */
 const BYTES_PER_PURGE = 1000
-/** The purged keys and nodes that a document remembers. A late edit of an older one creates it again. */
+/** Emptying a list record takes about as many bytes as the record has. */
+const EMPTIED_BYTES_MAX = 2 ** 21
+/** The purged keys, nodes and list records that a document remembers. A late edit creates an older key again. */
 const TOMBSTONES_MAX = 10_000
 /** Marks the changes with which hosts purge, since nobody has asked for them. */
 const EXPIRY = { message: 'Purge expired content' }
@@ -107,6 +109,8 @@ export function purgeEach(anywhere: Container, found: readonly Found[], erases?:
   const { site } = anywhere[$.place]
   const { inverses } = site
   site.inverses = undefined
+  site.repairs.isExpiring = !erases
+  site.repairs.emptiedBytesLeft = EMPTIED_BYTES_MAX
   try {
     for (const [holder, each] of found) {
       // A purge must not keep a key or node that somebody deletes concurrently.
@@ -116,6 +120,7 @@ export function purgeEach(anywhere: Container, found: readonly Found[], erases?:
     }
   } finally {
     site.inverses = inverses
+    site.repairs.isExpiring = false
     // Later edits in this change must mark their keys as present.
     site.stamp += 1
   }

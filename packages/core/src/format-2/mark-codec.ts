@@ -14,7 +14,18 @@ import { checkMentioned, readDot, writeDot } from '../kernel/dots.ts'
 import { type Ids, readIdRun } from '../kernel/lists/runs.ts'
 import { hasExtension } from '../kernel/parts.ts'
 import * as limits from '../limits.ts'
-import { type Content, deletedOnce, endOf, hides, isSameMark, type Mark, type MarkedRun, secondsOf } from './marks.ts'
+import {
+  type Content,
+  deletedOnce,
+  EXPIRY,
+  endOf,
+  hides,
+  isExpired,
+  isSameMark,
+  type Mark,
+  type MarkedRun,
+  secondsOf,
+} from './marks.ts'
 import { packAt, readPack, writePack } from './packed-rows.ts'
 
 const SHORT = 1
@@ -24,7 +35,8 @@ const HAS_DOT = 2
 const PLAIN = 4 + HAS_DOT
 
 /** A state omits the content of shown ids, which is in its body. */
-const carriesContent = (mark: Mark, isState: boolean): boolean => mark.seconds > 0 && (!isState || hides(mark))
+const carriesContent = (mark: Mark, isState: boolean): boolean =>
+  mark.seconds > 0 && !isExpired(mark) && (!isState || hides(mark))
 
 export function writeRows(
   out: Encoder,
@@ -103,8 +115,12 @@ function writeIds(out: Encoder, row: MarkedRun, mark: number, former: MarkedRun 
 
 /** A change has only a flag for the time, so that correcting the time in its header corrects its marks too. */
 function encodeMark(out: Encoder, { counts, seconds }: Mark, isState: boolean): number[] {
-  const pairs = Array.from(counts, ([actor, count]) => [out.reference(actor), count] as const)
-  return [isState ? seconds : Math.sign(seconds), counts.size, ...pairs.sort(([a], [b]) => a - b).flat()]
+  const pairs = Array.from(
+    counts,
+    ([actor, count]) => [actor === EXPIRY ? actor : out.reference(actor), count] as const,
+  )
+  const encoded = pairs.sort(([a], [b]) => a - b).flatMap((pair) => (pair[0] === EXPIRY ? [0, 0, pair[1]] : pair))
+  return [isState ? seconds : Math.sign(seconds), counts.size, ...encoded]
 }
 
 /** Throws `CORE_DECODE_*`. */
@@ -163,11 +179,14 @@ function readMark(input: Decoder): Mark {
   const seconds = input.context ? reader.varint() : reader.varint(1) && secondsOf(input.time)
   const counts = new Map<number, number>()
   for (let left = reader.count(2); left > 0; left -= 1) {
-    const actor = input.actor()
-    checkDeleter(input, actor)
-    if (counts.has(actor)) reader.invalid('duplicate id')
+    const named = input.actor()
     // A cancelled deletion can show ids, so it must come with their content.
-    counts.set(actor, reader.varint(seconds > 0 ? limits.dotCounterMax : 1) || reader.invalid('value out of range'))
+    const countMax = seconds > 0 ? limits.dotCounterMax : 1
+    const count = reader.varint(countMax)
+    const actor = count === 0 && named === input.actors[0] ? EXPIRY : named
+    if (actor !== EXPIRY) checkDeleter(input, actor)
+    if (counts.has(actor)) reader.invalid('duplicate id')
+    counts.set(actor, (actor === EXPIRY ? reader.varint(countMax) : count) || reader.invalid('value out of range'))
   }
   if (counts.size === 0 && seconds > 0) reader.invalid('invalid length')
   return { counts, seconds }

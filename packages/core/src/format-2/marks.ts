@@ -27,6 +27,12 @@ export const ERASED: Mark = { counts: new Map(), seconds: 0 }
 
 export const isErased = (mark: Mark | undefined): boolean => mark?.counts.size === 0
 
+/** Takes the place of an actor in the count that a value's expiry raises for its content. All purgers share it. */
+export const EXPIRY = -1
+
+/** Whether ids are hidden by the expiry of the value around them. Their content is then dropped. */
+export const isExpired = (mark: Mark | undefined): boolean => (mark?.counts.get(EXPIRY) ?? 0) % 2 === 1
+
 let latest: Mark = ERASED
 let latestActor = -1
 
@@ -59,7 +65,8 @@ export function joinRuns(known: MarkedRun, added: MarkedRun): MarkedRun {
   const counts = new Map(known.mark.counts)
   for (const [actor, count] of added.mark.counts) counts.set(actor, Math.max(count, counts.get(actor) ?? 0))
   const mark = { counts, seconds: Math.max(known.mark.seconds, added.mark.seconds) }
-  return { ...known, mark, content: known.content ?? added.content, shownBy: added.shownBy ?? known.shownBy }
+  const content = isExpired(mark) ? undefined : (known.content ?? added.content)
+  return { ...known, mark, content, shownBy: added.shownBy ?? known.shownBy }
 }
 
 /** Returns the part of a run that lies within a range, which must overlap it. */

@@ -6,7 +6,7 @@ import { copyWrites } from '../renaming/bodies.ts'
 import { type Copying, type Extensions, readers, writeContent } from '../renaming/sequences.ts'
 import { type Order, receivedOrder } from './elements.ts'
 import { readRows, writeRows } from './mark-codec.ts'
-import { clip } from './marks.ts'
+import { clip, EXPIRY } from './marks.ts'
 import { markedRuns, toRows } from './state-rows.ts'
 
 export const extensions: Extensions = {
@@ -23,7 +23,12 @@ export const extensions: Extensions = {
 function copyMarks({ input, out, rename }: Copying, tag: number, renamed: Order): void {
   const rows = readRows(input, (count) => readers[tag]?.(input, count) ?? []).flatMap((row) => {
     const { first, count, mark } = row
-    const counts = new Map(Array.from(mark.counts, ([actor, each]) => [dotActor(rename(packDot(actor, 1))), each]))
+    const counts = new Map(
+      Array.from(mark.counts, ([actor, each]) => [
+        actor === EXPIRY ? actor : dotActor(rename(packDot(actor, 1))),
+        each,
+      ]),
+    )
     const kept = firstWhere(count, (i) => rename(first + i) !== first + i)
     return [
       { first, count: kept },

@@ -4,7 +4,7 @@ import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Decoder, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { copyOf } from '../kernel/copying.ts'
+import { copyOf, pasteExpired } from '../kernel/copying.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import { readWrites } from '../kernel/registers/writes-delta.ts'
@@ -83,18 +83,11 @@ export function savingDeleted<R>(tree: Tree, edit: () => R): R {
   return result
 }
 
-/** Replaces whatever is left of purged nodes with their saved content. */
+/** Adds the saved content of purged nodes to their late edits. */
 function writeAgain(tree: Tree, nodes: readonly CopiedNode[]): void {
   if (nodes.length === 0) return
   tree[$.touch]()
-  unrecorded(tree, () => {
-    erase(
-      tree,
-      nodes.map(([id]) => id),
-      PURGED,
-    )
-    pasteCopies(tree, nodes)
-  })
+  unrecorded(tree, () => pasteCopies(tree, nodes))
 }
 
 function pasteCopies(tree: Tree, nodes: readonly CopiedNode[]): void {
@@ -221,13 +214,16 @@ function rescueOf(tree: Tree, purged: ReadonlySet<string>): () => void {
   }
   return () => {
     const due = atRisk.filter(({ id }) => saved.has(firstNeeded(id) ?? ''))
-    if (due.length === 0) return
+    const returned = atRisk.flatMap(({ id }) => (purged.has(id) && saved.get(id) ? [saved.get(id) as CopiedNode] : []))
+    if (due.length + returned.length === 0) return
     const missed = due.flatMap(({ id, path }) => {
       const slot = nodes.slotOf(id) as Slot
       return isMissed(slot) ? { id, edits: missedEdits(slot, path) } : []
     })
     repairs.rescues.push(() => {
       if (!tree[$.shows]()) return []
+      for (const [id, , , content] of returned)
+        if (isPresent(nodes.slotOf(id))) pasteExpired(nodes.recordFor(id), content)
       pasteNeeded(due.map(({ id }) => id))
       return missed.flatMap(({ id, edits }) => (places.isPurged(id) && !mayReturn(places, id) ? edits : []))
     })

@@ -3,6 +3,7 @@
  * those in pages that have no list, map or tree.
  */
 import type { JsonValue } from '../codec/json.ts'
+import { isResettable } from '../types/tag-numbers.ts'
 import type { Container } from './container.ts'
 import { copySequence, pasteSequence } from './lists/sequence-undo.ts'
 import type { Undoable } from './lists/undoable.ts'
@@ -35,6 +36,19 @@ export function pasteValue(value: Container, copied: JsonValue): void {
   }
 }
 
+/** Whether a list element can be reset. Unlike the values of maps, it may have fields of any type. */
+export const canBeEmptied = (value: Container): boolean =>
+  isRecord(value) ? value[$.parts]().every(({ container }) => canBeEmptied(container)) : isResettable(value[$.tag])
+
 export function copyOf(container: Container): ContainerCopy {
   return [container[$.tag], copyValue(container), isShared(container) || isSharedEdit(container)]
+}
+
+/** Adds to a value that another device has restored the list elements and text that it has left expired. */
+export function pasteExpired(value: Container, copied: JsonValue): void {
+  if ($.sequence in value) pasteSequence(value as Container as Undoable<unknown>, copied, true)
+  else if (isRecord(value)) {
+    for (const [name, tag, field] of copied as [string, number, JsonValue][])
+      pasteExpired(value.field(name, specIn(value[$.place].site.types, tag)), field)
+  }
 }

@@ -28,6 +28,10 @@ export class Repairs {
   isDeferred = false
   /** True while a rescue copies or pastes. The value then keeps the edits that the purge had not seen. */
   isRescuing = false
+  /** True while deleted content expires. Lists and texts inside it then keep their ids restorable. */
+  isExpiring = false
+  /** The size of the list records that this expiry may still empty. It purges the others whole. */
+  emptiedBytesLeft = 0
   /** True while a value that another replica restored is being merged. */
   isRestorationArriving = false
 

@@ -240,13 +240,13 @@ export abstract class KeyedEdits extends KeyedValues {
     lock(slot?.child)
     // A rescue adds its copy to what devices have written into the purged value, instead of replacing that.
     if (slot?.child && this[$.generations] && !repairs.isRescuing) {
-      const { number, seconds } = this[generation](key, tag)
+      const { number, seconds, isTombstone } = this[generation](key, tag)
       if (this.#expected?.get(tag) === number) {
         slot.child[$.touch]()
         if (isShared) markSharedEdit(slot.child)
         return
       }
-      if (!isPresent(slot) && seconds > 0) this[$.removeChild](slot.child)
+      if (!isPresent(slot) && seconds > 0 && !isTombstone) this[$.removeChild](slot.child)
     }
     const { length } = inverses
     if (slot?.child) existenceOf(slot).expectCopy()

@@ -3,7 +3,7 @@ import { existenceOf, generation, isAtRisk, isMissed, isPresent, missedEdits } f
 import type { Generation } from '../format-2/generation.ts'
 import type { Container, Inverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
-import { copyOf } from '../kernel/copying.ts'
+import { copyOf, pasteExpired } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
 import type { Slot, Slots } from '../types/slots.ts'
 
@@ -23,13 +23,14 @@ export function rescueOf(map: PurgedMap, slot: Slot | undefined): Apply[] {
   // A named version lets two replicas that both do this cancel their doubled counters.
   const restoration: Inverse = ['restore', key, ...copy, { by: `rescued ${created}`, time: slot.state.time }]
   const plan = (): void => {
-    if (!isMissed(slot)) return
-    const edits = missedEdits(slot, path)
+    if (!isMissed(slot) && !isPresent(slot)) return
+    const edits = isMissed(slot) ? missedEdits(slot, path) : []
     site.repairs.rescues.push(() => {
       const now = map.slots.get(key, tag)
-      if (isPresent(now) || !map[$.shows]()) return []
-      if (created <= map[generation](key, tag).erased) return edits
-      if (isMissed(now)) map[$.revert]?.(restoration)
+      if (!map[$.shows]()) return []
+      if (isPresent(now)) pasteExpired(now?.child as Container, copy[1])
+      else if (created <= map[generation](key, tag).erased) return edits
+      else if (isMissed(now)) map[$.revert]?.(restoration)
       return []
     })
   }

@@ -74,13 +74,14 @@ export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonVa
 function pasteNode(tree: TreeNodes, node: CopiedNode): void {
   const [id, parent, , content, shared, slot, isPresent = true, mark = false] = node
   const { order, layout, places } = tree
-  const wasPresent = layout.isPresent(id)
+  const [wasPresent, wasPurged] = [layout.isPresent(id), places.isPurged(id)]
   if (places.of(id).length === 0) tree.put(id, parent, order.replace(order.named(slot)))
   const record = tree.recordFor(id)
   record[$.touch]()
   pasteValue(record, content)
   if (shared) markSharedEdit(record)
   if (!isPresent && !wasPresent) tree.conceal(id)
-  places.markDeleted(id, mark)
+  // The tombstone tells other late editors that the node has been purged, even if a snapshot brings it with the copy.
+  if (!(wasPurged && layout.isPresent(id) && !mark)) places.markDeleted(id, mark)
   layout.noteChanged(id)
 }

@@ -98,8 +98,8 @@ test('this build writes the vectors', () => {
   expect(build()).toEqual(vectorsOf('format-2'))
 })
 
-// Each older file lacks more: links and converted values, then erasures and single separators, then creation times.
-test.each(['format-2', 'format-2-unlinked', 'format-2-unerased', 'format-2-untimed'])(
+// Older files lack more: expiry counts, links and converted values, erasures and single separators, creation times.
+test.each(['format-2', 'format-2-unexpired', 'format-2-unlinked', 'format-2-unerased', 'format-2-untimed'])(
   'this build reads the vectors of %s',
   (file) => {
     const replayed = new Doc({ actor: testActor('reader'), incarnation: 'first' })

@@ -109,6 +109,8 @@ export abstract class Counter extends Container {
 
   /** @internal */
   override [$.paste](copied: JsonValue): void {
+    // The counter of a list's record keeps its totals when the record is emptied.
+    if (!this[$.place].removable && !this.isBottom()) return
     let net = 0
     for (const [i, state] of this.#states.entries()) {
       const saved = (copied as (number | [number, number][])[])[i] ?? 0
@@ -169,7 +171,8 @@ export abstract class Counter extends Container {
 
   /** @internal */
   [$.reset](): void {
-    const { inverses, twin } = this[$.place].site
+    const { inverses, twin, repairs } = this[$.place].site
+    if (repairs.isExpiring && !this[$.place].removable) return
     if (inverses) noteInverse(this, 'reset', this[$.copy]())
     const seen = twin ? twin(this) : this
     const seenStates = seen instanceof Counter && seen[$.tag] === this[$.tag] ? seen.#states : []

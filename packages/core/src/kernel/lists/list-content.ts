@@ -3,12 +3,12 @@
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { refuse } from '../../errors.ts'
-import { encodedSize } from '../../format-2/hidden.ts'
+import { type Expiring, encodedSize, tombstones } from '../../format-2/hidden.ts'
 import { hiddenChild, ifUnlocked } from '../../format-2/hidden-undo.ts'
 import * as limits from '../../limits.ts'
 import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent, unrecorded } from '../container.ts'
 import type { Apply } from '../contract.ts'
-import { copyOf, pasteValue } from '../copying.ts'
+import { canBeEmptied, copyOf, pasteValue } from '../copying.ts'
 import * as $ from '../members.ts'
 import { skipExtension } from '../parts.ts'
 import type { Path } from '../patch.ts'
@@ -29,6 +29,7 @@ import { formatElementId, lookUpElementId } from './element-id.ts'
 import { type Item, Moved, Nested, readItems, writeItem } from './items.ts'
 import type { Content as SavedContent } from './local-edits.ts'
 import type { Source } from './pending-runs.ts'
+import type { Paste } from './undoable.ts'
 import { listJson, passList } from './unread-list.ts'
 
 /** Maximum number of items per chunk. */
@@ -126,7 +127,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   }
 
   /** @internal */
-  protected get [$.holdsContainers](): boolean {
+  protected override get [$.holdsContainers](): boolean {
     return this.#children.size > 0
   }
 
@@ -216,9 +217,46 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     this[$.openDeletions]().delete(element, 1, container && [new Nested(container[$.tag])])
   }
 
-  /** Restores the note that others have edited a record, which a restart forgets while that is hidden. @internal */
-  protected override [$.bringBack](first: number, size: number, saved: SavedContent, isEmptied?: boolean): void {
-    super[$.bringBack](first, size, saved, isEmptied)
+  /** When the value around the list expires, its records are emptied but kept, so that late edits merge. @internal */
+  override [$.reset](): void {
+    const { repairs } = this[$.place].site
+    const records = repairs.isExpiring
+      ? this[$.visibleDots]().flatMap((element) => this.#children.get(element) ?? [])
+      : []
+    super[$.reset]()
+    for (const record of records) {
+      repairs.emptiedBytesLeft -= encodedSize(record)
+      if (repairs.emptiedBytesLeft < 0 || !canBeEmptied(record)) this[$.purge](record[$.place].step as number)
+      else if (!record.isBottom()) {
+        record[$.reset]()
+        this.#children.touch(record)
+      }
+    }
+  }
+
+  /** Lists the emptied records. @internal */
+  [tombstones](): Expiring[] {
+    return [...this.#children.values()].flatMap(({ [$.place]: { step } }) => {
+      const [run] = this[$.deletions]?.expired({ first: step as number, count: 1 }) ?? []
+      return run ? { seconds: run.mark.seconds, purge: () => this[$.purge](run.first) } : []
+    })
+  }
+
+  /**
+   * Fills emptied records again. Also restores the note that others have edited a record, which a restart forgets while
+   * that is hidden.
+   * @internal
+   */
+  protected override [$.bringBack](first: number, size: number, saved: SavedContent, paste?: Paste): void {
+    const expired = this[$.deletions]?.expired({ first, count: size }) ?? []
+    super[$.bringBack](first, size, saved, paste)
+    for (const range of expired) {
+      for (let element = range.first; element < range.first + range.count; element += 1) {
+        const [child, item] = [this.#children.get(element), saved[element - first] as CopiedItem]
+        if (child && item[1] && this[$.showsChild](child))
+          unrecorded(this, () => pasteValue(child, item[1] as JsonValue))
+      }
+    }
     for (const [i, [, , isShared]] of (saved as JsonValue[][]).entries()) {
       const container = isShared && this[$.keepsContent](first + i) && this.#children.get(first + i)
       if (container) markSharedEdit(container)

@@ -11,7 +11,7 @@ import type { Order } from '../../format-2/elements.ts'
 import { type Hidden, hidden } from '../../format-2/hidden.ts'
 import { readRows } from '../../format-2/mark-codec.ts'
 import { MarkTable } from '../../format-2/mark-table.ts'
-import { type Content, clip, endOf, type MarkedRun, type Range } from '../../format-2/marks.ts'
+import { type Content, clip, endOf, isExpired, type MarkedRun, type Range } from '../../format-2/marks.ts'
 import type { Arrival } from '../../format-2/placeholders.ts'
 import { fromRows } from '../../format-2/state-rows.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
@@ -28,6 +28,7 @@ import { Ordered } from './ordered.ts'
 import type { Entry } from './run-block.ts'
 import { firstDot, type Ids, ROOT, readIdRun } from './runs.ts'
 import { insertCopies } from './sequence-undo.ts'
+import type { Paste } from './undoable.ts'
 
 // V8 does not cache `super[symbol]`, and this runs on every key.
 const joinBody = Ordered.prototype[$.joinPlain]
@@ -81,6 +82,11 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
 
   /** Returns the approximate size that hidden content has in a snapshot. @internal */
   protected abstract [$.sizeOf](first: number, content: C): number
+
+  /** Whether any element is a container. @internal */
+  protected get [$.holdsContainers](): boolean {
+    return false
+  }
 
   /** Shows the ids in a range that are hidden but not deleted, before a merge deletes them. @internal */
   protected [$.uncover]?(range: Range): void
@@ -138,7 +144,16 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   /** Inside a deleted record, a reset is part of purging or replacing that record. @internal */
   override [$.reset](): void {
     super[$.reset]()
-    if (this[$.place].site.format === 2 && !this[$.shows]()) for (const each of this[hidden]()) each.purge()
+    const { format, repairs } = this[$.place].site
+    if (format !== 2 || this[$.shows]()) return
+    // Expiry keeps the marks without content, so that late edits find the same ids when the value returns.
+    const isKept = ({ mark }: MarkedRun): boolean =>
+      repairs.isExpiring && (isExpired(mark) || (mark.seconds === 0 && !this[$.holdsContainers]))
+    for (const run of this.#hiddenRuns()) if (!isKept(run)) this[$.openDeletions]().purge(run)
+  }
+
+  #hiddenRuns(): MarkedRun[] {
+    return this[$.sequence].idCount > this.length ? (this[$.deletions]?.hidden() ?? []) : []
   }
 
   /** @internal */
@@ -243,20 +258,26 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   }
 
   /** Only the content of purged ids is inserted again. @internal */
-  protected override [$.bringBack](first: number, size: number, saved: SavedContent, isEmptied?: boolean): void {
+  protected override [$.bringBack](first: number, size: number, saved: SavedContent, paste?: Paste): void {
+    const isEmptied = paste === 'all'
     if (this[$.deletions] === undefined && !isEmptied) {
-      insertCopies(this, first, size, saved)
+      if (paste !== 'expired') insertCopies(this, first, size, saved)
       return
     }
+    const deletions = this[$.openDeletions]()
     const purged: [first: number, saved: SavedContent][] = []
     this[$.restored].trace(first, size, (at, offset, count) => {
       const content = contentOf(saved.slice(offset, offset + count))
-      for (const rest of this[$.openDeletions]().cancel({ first: at, count }, content, 'own')) {
+      // An assignment has put other content in the element's place, which only its author can restore.
+      const assigned = typeof saved === 'string' || at === first + offset ? [] : deletions.expired({ first: at, count })
+      if (assigned.length > 0) this[$.touch]()
+      for (const range of assigned) deletions.purge(range)
+      for (const rest of deletions.cancel({ first: at, count }, content, paste ? 'own' : 'last')) {
         const from = offset + rest.first - at
         purged.push([isEmptied ? rest.first : first + from, saved.slice(from, from + rest.count)])
       }
     })
-    for (const [id, content] of purged) insertCopies(this, id, content.length, content)
+    if (paste !== 'expired') for (const [id, content] of purged) insertCopies(this, id, content.length, content)
   }
 
   /** Cancels everybody's deletions of a range, and returns the parts that only a copy can restore. @internal */
@@ -276,7 +297,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
 
   /** @internal */
   [hidden](only?: string): Hidden[] {
-    let runs = this[$.sequence].idCount > this.length ? (this[$.deletions]?.hidden() ?? []) : []
+    let runs = this.#hiddenRuns()
     if (only !== undefined) {
       const first = this[$.standIn](lookUpElementId(this[$.place].site, only) ?? 0)
       runs = runs.filter((run) => run.first <= first && first < endOf(run)).map((run) => clip(run, { first, count: 1 }))

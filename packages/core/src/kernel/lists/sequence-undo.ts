@@ -80,10 +80,11 @@ export function copySequence(list: List): JsonValue {
 }
 
 /** Restores copied content, skipping elements that any user has already restored. */
-export function pasteSequence(list: List, copied: JsonValue): void {
+export function pasteSequence(list: List, copied: JsonValue, onlyExpired?: boolean): void {
   const { site } = list[$.place]
   const { ids, content } = copied as unknown as { readonly ids: readonly CopiedRun[]; readonly content: Content }
   const isEmptied = site.format === 2 && (list.length === 0 || site.repairs.isRescuing)
+  const paste = onlyExpired ? 'expired' : isEmptied ? 'all' : 'missing'
   let offset = 0
   let at: number | undefined
   for (const [id, size, isDeleted] of ids) {
@@ -91,8 +92,9 @@ export function pasteSequence(list: List, copied: JsonValue): void {
     const end = isDeleted ? offset : offset + size
     const part = content.slice(offset, end)
     offset = end
-    if (first === undefined || !hasAll(list, first, size)) at = pasteRun(list, first, size, part, at) + size - 1
-    else if (!isDeleted) list[$.bringBack]?.(first, size, part, isEmptied)
+    if (first !== undefined && hasAll(list, first, size)) {
+      if (!isDeleted) list[$.bringBack]?.(first, size, part, paste)
+    } else if (!onlyExpired) at = pasteRun(list, first, size, part, at) + size - 1
   }
   if (at !== undefined && site.anchoring?.isAnchored(list)) site.anchoring.copied(list)
 }

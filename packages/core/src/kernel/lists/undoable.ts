@@ -13,6 +13,12 @@ export interface Range {
   readonly count: number
 }
 
+/**
+ * What a pasted value brings back: the content that nobody else has restored, also the content whose copy has been
+ * purged in turn, or only the content that is still expired.
+ */
+export type Paste = 'missing' | 'all' | 'expired'
+
 export abstract class Undoable<C> extends LocalEdits<C> {
   #restored: Restored | undefined
   /** The copy markers (see `restored.ts`) found in the block being merged. */
@@ -23,10 +29,10 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /**
    * Shows deleted elements again, or inserts copies of them.
-   * @param isEmptied whether to restore all the content, even if another user's copy of it has been purged too.
+   * @param paste is set if they return with the value around them.
    * @internal
    */
-  protected [$.bringBack]?(first: number, size: number, content: Content, isEmptied?: boolean): void
+  protected [$.bringBack]?(first: number, size: number, content: Content, paste?: Paste): void
 
   /** The copies that undo has made in this sequence, on any replica. @internal */
   protected get [$.restored](): Restored {

@@ -108,7 +108,7 @@ export abstract class Register extends CausalContainer {
   override [$.revert](inverse: Inverse): void {
     const [does, value, former, hadLost] = inverse
     if (does === 'write') this.#takeBack(inverse as WriteNote)
-    else if (does === 'rewrite') this[$.paste](value as JsonValue)
+    else if (does === 'rewrite') this.#rewrite(value as JsonValue)
     else {
       // Redo gives a winning write a new timestamp. Undo keeps the old timestamp, to avoid hiding other users' writes.
       const time = this[$.place].site.joint?.isRedoing && !hadLost ? undefined : (former as number | undefined)
@@ -243,9 +243,14 @@ export abstract class Register extends CausalContainer {
 
   /** Restores a value with its original time, so that it loses to a newer write that is still in transit. @internal */
   override [$.paste](copied: JsonValue): void {
+    const isEmptied = this.#keep === 'winner' && this.#state.dot !== 0
+    this.#rewrite(copied, isEmptied ? after(this.#state.time) : undefined)
+  }
+
+  #rewrite(copied: JsonValue, at?: number): void {
     const { actors, selves } = this[$.place].site
     const { values, time } = withTime(copied as CopiedWrites)
-    if (isUnwritten(this.#state)) this.#writeAll(values, actors.ids.length > selves.size, time)
+    if (isUnwritten(this.#state)) this.#writeAll(values, actors.ids.length > selves.size, at ?? time)
   }
 
   /** @internal */
@@ -285,7 +290,14 @@ export abstract class Register extends CausalContainer {
 
   /** @internal */
   [$.reset](): void {
-    if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
+    const { site } = this[$.place]
+    if (this.#keep === 'winner') {
+      if (!site.repairs.isExpiring) refuse('CORE_PRECONDITION_FAILED', 'cannot reset this type')
+      // The earliest time lets every concurrent write win.
+      const stamp = { replica: UNWRITTEN, timeMicros: after(this.#state.time) }
+      if (!isUnwritten(this.#state)) this.#state.set(site, null, stamp, 'winner')
+      return
+    }
     if (this[$.place].site.inverses) noteInverse(this, 'rewrite', this[$.copy]())
     this.#state.remove(this[$.place].site)
     emitValue(this)
