@@ -20,7 +20,7 @@ export async function forkKeyLog(world: World, { device: { user } }: Page, { cho
     owner.device.line.restore()
     await owner.run(() => owner.client.connectNow())
     await scheduler.pass(ROUND_MS)
-    operator.revoked.set(user, choose(roles, choice))
+    operator.intendRevocation(user, choose(roles, choice))
     await team!.attend(owner)
     owner.device.line.cut()
   }

@@ -93,7 +93,7 @@ export async function expel(world: World, { device: { user }, device }: Page, { 
 
 /** An owner removes or demotes a member until the next grant. */
 export async function demote(world: World, { device }: Page, { choices }: Step) {
-  world.operator.revoked.set(device.user, choose(['reader', undefined] as const, choices[1]))
+  world.operator.intendRevocation(device.user, choose(['reader', undefined] as const, choices[1]))
   await askOwner(world, choices[0])
 }
 

@@ -23,6 +23,8 @@ export class Operator {
   readonly owners = new Set<string>()
   /** The users whose role has been lowered or has ended, until they are admitted again. */
   readonly revoked = new Map<string, 'reader' | undefined>()
+  /** Everybody who was ever among them. */
+  readonly everRevoked = new Set<string>()
   /** The users who are never admitted again. */
   readonly expelled = new Set<string>()
   hasLostChanges = false
@@ -55,9 +57,15 @@ export class Operator {
     await (this.#features.has('rules') ? this.setRule(user, 'writer') : this.admit(user))
   }
 
+  /** Changes the role that a user should have, and leaves it to others to bring that about. */
+  intendRevocation(user: string, role: 'reader' | undefined): void {
+    this.revoked.set(user, role)
+    this.everRevoked.add(user)
+  }
+
   async revoke(user: string, role: 'reader' | undefined): Promise<void> {
     if (this.expelled.has(user)) return
-    this.revoked.set(user, role)
+    this.intendRevocation(user, role)
     if (this.#features.has('rules')) await this.setRule(user, 'reader')
     if (await this.#setGrant(user, role)) this.#server.auditor.barred.add(user)
   }

@@ -72,13 +72,15 @@ export class Team {
 
   /**
    * An owner decides about the envelopes of removed members. They can hold edits that no member has salvaged only if
-   * the server has lost a removal, and another device is gone or its user is signed out.
+   * the server has lost a removal, and another device is gone or its user is signed out, or the one that is gone has
+   * saved them during a revocation.
    */
   async clearRejected(page: Page): Promise<void> {
     const { features, ledger, operator } = this.#world
     const { problems } = await page.run(() => page.sharing.status)
     if (!problems.some(({ code }) => code === 'unauthorized')) return
-    const keeps = operator.hasLostChanges && (this.gone.size > 1 || features.has('signIns'))
+    const wasRevoked = [...this.gone].some(({ user }) => operator.everRevoked.has(user))
+    const keeps = operator.hasLostChanges && (this.gone.size > 1 || features.has('signIns') || wasRevoked)
     if (keeps) ledger.rejectedAreKept()
     await page.attempt(() => (keeps ? page.sharing.keepRejected() : page.sharing.discardRejected()))
   }
