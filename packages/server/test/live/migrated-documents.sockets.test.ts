@@ -117,7 +117,7 @@ test('a reader sees that the document is not migrated, sends nothing, and migrat
   expect([doc.status.needsMigration, doc.status.lastError, doc.toJSON().votes, requests]).toEqual([
     true,
     undefined,
-    5,
+    undefined,
     0,
   ])
   await people.call('anna', 'PUT', 'docs/idea%2F1/access/user:ben', { role: 'writer' })
