@@ -27,12 +27,14 @@ const PHRASES = [
   "heal addDevice removeDevice insert insert' reconnect",
   "heal expel insert' insert''",
   "heal backUp cut'' expel cut' restore reconnect insert reconnect'' insert'' reload'' cut'' reconnect'",
+  "heal backUp cut' deploy insert insert cut cut'' restore reconnect' insert' insert' reconnect",
+  "heal backUp cut' insert insert'' cut cut'' restore reconnect' deploy' insert' insert' reconnect",
 ].map((phrase) =>
   phrase.split(' ').map((word) => ({ action: word.replaceAll("'", ''), offset: word.split("'").length - 1 })),
 )
 
 interface Selection {
-  /** Replaces the features that the seed would pick, and may be an excluded combination. */
+  /** Replaces the features that the seed would pick. */
   readonly only?: readonly Feature[] | undefined
   /** Precedes the features that the seed picks. */
   readonly including?: readonly Feature[] | undefined

@@ -1,5 +1,5 @@
 import type { SeededRandom } from '../../packages/testing/src/random.ts'
-import { areCompatible } from './exclusions.ts'
+import { areCompatible } from './compatible.ts'
 import { effective, type Feature, FIELDS, SHARES } from './history.ts'
 
 /** Few fields make conflicts likely. */

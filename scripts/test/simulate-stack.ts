@@ -15,11 +15,10 @@ interface Report {
   readonly message?: string
 }
 
-const corpus = join(root, 'packages/testing/corpus/stack')
+const corpus = join(root, 'packages/testing/corpus/stack/fixed')
 
-export const namesIn = (folder: 'fixed' | 'open') =>
-  readdirSync(join(corpus, folder)).map((file) => basename(file, '.json'))
-export const historyFile = (folder: 'fixed' | 'open', name: string) => join(corpus, folder, `${name}.json`)
+export const historyNames = () => readdirSync(corpus).map((file) => basename(file, '.json'))
+export const historyFile = (name: string) => join(corpus, `${name}.json`)
 
 /** Returns a report for each history, up to the first that fails. */
 export function simulateStack(args: readonly string[], bug?: PlantedBug): Promise<Report[]> {

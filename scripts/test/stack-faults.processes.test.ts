@@ -1,9 +1,8 @@
 // Release test: bundles the simulation once for each fault.
 /** The simulation of the stack notices faults. */
 import { expect, test } from 'vitest'
-import { exclusions } from '../simulation/exclusions.ts'
 import { plantedBugs } from './planted-bugs.ts'
-import { historyFile, namesIn, simulateStack } from './simulate-stack.ts'
+import { historyFile, simulateStack } from './simulate-stack.ts'
 
 /** Any change of the product can shift a history's delays, so each is tried with many. */
 const TIMINGS = ['--seeds', '60']
@@ -11,19 +10,10 @@ const TIMINGS = ['--seeds', '60']
 const VIOLATION = /^(?!error)/
 
 test.each(Object.entries(plantedBugs))('finds the planted bug %s', async (name, bug) => {
-  const reports = await simulateStack([historyFile('fixed', name), ...TIMINGS], bug)
+  const reports = await simulateStack([historyFile(name), ...TIMINGS], bug)
   expect(reports.at(-1)?.kind).toMatch(VIOLATION)
 })
 
 test('an encrypted history has the same trace when its process repeats it', async () => {
   expect(await simulateStack(['--only', 'list,encryption', '--twice'])).toHaveLength(1)
-})
-
-test('each exclusion has a history', () => {
-  expect(Object.keys(exclusions).sort()).toEqual(namesIn('open').sort())
-})
-
-test.each(namesIn('open'))('the exclusion %s is still needed', async (name) => {
-  const reports = await simulateStack([historyFile('open', name), ...TIMINGS])
-  expect(reports.at(-1)?.kind).toMatch(VIOLATION)
 })

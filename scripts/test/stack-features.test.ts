@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { seededRandom } from '../../packages/testing/src/random.ts'
-import { areCompatible } from '../simulation/exclusions.ts'
+import { areCompatible } from '../simulation/compatible.ts'
 import { type Feature, FIELDS, PREREQUISITES, SHARES } from '../simulation/history.ts'
 import { pickFeatures } from '../simulation/pick-features.ts'
 

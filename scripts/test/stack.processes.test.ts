@@ -1,11 +1,11 @@
 /** The simulation of the stack (docs/simulator.md): its corpus, and fixed seeds. */
 import { expect, test } from 'vitest'
-import { historyFile, namesIn, simulateStack } from './simulate-stack.ts'
+import { historyFile, historyNames, simulateStack } from './simulate-stack.ts'
 
 const SEEDS = process.env.JOINERY_SOAK ? 2_000 : 20
 
 test('the histories of fixed faults pass', async () => {
-  const files = namesIn('fixed').map((name) => historyFile('fixed', name))
+  const files = historyNames().map(historyFile)
   const reports = await simulateStack(files)
   expect(reports.at(-1)?.message, files[reports.length - 1]).toBeUndefined()
   expect(reports).toHaveLength(files.length)

@@ -2,6 +2,7 @@
 
 export { type Budget, spend, spendOnJson, withBudget } from './budget.ts'
 export { migrationReplica, RESTORE_AUTHOR, SEED_REPLICA, SUCCESSOR_MARK, unnamed } from './causality/reserved-actors.ts'
+export { includes } from './causality/version-vector.ts'
 export { canonicalJson } from './codec/canonical-json.ts'
 export { checksum32 } from './codec/checksum.ts'
 export { type Difference, difference, isSameJson } from './codec/difference.ts'
@@ -16,6 +17,7 @@ export { canonicalText } from './codec/value-key.ts'
 export { insertTyped } from './containers/text.ts'
 export { storedParts, type Unsent } from './conversion/batches.ts'
 export { closingReplica, closureBy } from './conversion/closed-fields.ts'
+export { isMigratedFurther, needsConversion } from './conversion/divergence.ts'
 export { knownSchemas } from './conversion/known-schemas.ts'
 export { ANY_LEVEL, atLevel, levelOf, schemaLevel, withLevel } from './conversion/levels.ts'
 export { isClosed, isOutdated } from './conversion/outdated.ts'
@@ -54,6 +56,7 @@ export {
   type MigrationPlan,
   type MigrationRun,
   planOf,
+  type StoredCopy,
   typesOfMigrations,
 } from './document/migration-plan.ts'
 export { containerSpec } from './document/registry.ts'

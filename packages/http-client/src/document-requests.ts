@@ -5,6 +5,7 @@ import { fetchVersion, type VersionsRequest, versionsRequest } from './http/vers
 
 export {
   deleteDocument,
+  downloadDocument,
   type HistoryEntry,
   type HistoryPage,
   type HistoryQuery,

@@ -22,6 +22,7 @@ export { parseRetryAfter } from './retry-after.ts'
 export { BareRemote } from './session/client/remote-document.ts'
 export type { DocumentSession } from './session/client/remote-types.ts'
 export { type ShortBundles, shortBundles } from './session/client/short-bundles.ts'
+export { LACKING } from './session/server/access-watch.ts'
 export type { ExtensionSubscriber, Extensions, ServedExtension, ServeExtension } from './session/server/extensions.ts'
 export {
   type DeliveryMessage,

@@ -34,10 +34,7 @@ export interface ContentCipher {
 export interface StoredForm {
   /** Whether the content is hidden from the server. */
   readonly isOpaque: boolean
-  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'incarnation'> & {
-    readonly doc: Pick<BareDoc, 'incarnation' | 'known'>
-    readonly state?: Pick<NonNullable<DocReplica<FieldSpecs>['state']>, 'remote'> | undefined
-  }
+  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'incarnation' | 'doc' | 'state' | 'unsent'>
   /** Resolves when the document shows what `replica` has now. */
   read(): Promise<void>
 }
@@ -113,7 +110,7 @@ export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
    */
   readonly firstRead?: Promise<void>
   /** Called when edits are refused as outdated. Resolves to whether they should be sent again. */
-  readonly convert?: (...unmerged: Parameters<Converter>) => Promise<boolean> | undefined
+  readonly convert?: (...obstacle: Parameters<Converter>) => ReturnType<Converter> | undefined
   /** Keeps edits on the device while it returns false. */
   readonly maySend?: () => boolean
   /** While it returns true, pending edits are not even sent as part of a copy that the server has lost. */

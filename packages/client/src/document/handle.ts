@@ -89,7 +89,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       ...options,
       onChange: (event, gone) => this.#emit(event, gone),
       onStatus: () => this.touch(),
-      convert: (unmerged) => hookOf(parts, 'convert')?.(unmerged),
+      convert: (obstacle) => hookOf(parts, 'convert')?.(obstacle),
       onPeers: (peers) => hookOf(parts, 'onPeers')?.(peers),
       onEvent: (frame) => hookOf(parts, 'onEvent')?.(frame),
     }

@@ -17,6 +17,7 @@ import type { ReplicaOptions } from './context.ts'
 import type { Recovery, ReplicaParts } from './replica-hooks.ts'
 
 const UNCONFIRMED = 'the server was restored or migrated and may have lost edits'
+const UNMERGEABLE = 'the server has lost changes that this copy cannot bring back after a migration'
 const UNSTORED = "depends on another device's change that the server has not stored"
 /** How often a provisional change is sent before it counts as late, which gives its author time to send it. */
 const PROVISIONAL_ATTEMPTS = 3
@@ -226,10 +227,13 @@ export class Reactions<S extends FieldSpecs> {
   }
 
   async #convert(state: ReplicaState<S>, refusal: SessionRefusal): Promise<void> {
-    const isConverted = await this.#options.convert?.(this.#parts.subscription.unmerged as Parameters<Converter>[0])
+    const unmerged = this.#parts.subscription.unmerged as Parameters<Converter>[0]
+    const outcome = await this.#options.convert?.(unmerged ?? (state.remote?.followable ? undefined : 'diverged'))
     if (!this.#isCurrent(state)) return
     this.#parts.copy.awaitLast()
-    if (isConverted) this.#tryLater(state)
+    if (outcome === 'unmergeable')
+      await this.#beginAgain(state, new SessionRefusal('incarnation_mismatch', UNMERGEABLE), true)
+    else if (outcome) this.#tryLater(state)
     else this.#ask(state, refusal)
   }
 
@@ -246,7 +250,7 @@ export class Reactions<S extends FieldSpecs> {
    * Resets to an empty document under a new actor. Moves pending edits to `refused`, along with the whole local copy if
    * the server has lost the document.
    */
-  async #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal): Promise<unknown> {
+  async #beginAgain(state: ReplicaState<S>, refusal: SessionRefusal, isAhead?: true): Promise<unknown> {
     const { copy, stashed, subscription } = this.#parts
     // It takes the schema to describe edits to the user.
     if (this.#options.schemaless) return this.#ask(state, refusal)
@@ -258,7 +262,7 @@ export class Reactions<S extends FieldSpecs> {
       })
       if (!this.#isCurrent(state)) return
     }
-    const isLost = refusal.code === 'incarnation_mismatch' && state.synced && !subscription.isSuperseded
+    const isLost = isAhead ?? (refusal.code === 'incarnation_mismatch' && state.synced && !subscription.isSuperseded)
     const edits = [...(isLost ? stashed.takeCopy() : []), ...stashed.take(refusal)]
     state.refusal = refusal
     return subscription.replace({ ...emptyState(copy), stashed: edits })

@@ -8,11 +8,12 @@ import {
   type MigrationFailure,
   type MigrationRun,
   planOf,
+  type StoredCopy,
   typesOfMigrations,
   type Unsent,
 } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
-import { migrateDocument } from '@joinery/http-client/document-requests'
+import { downloadDocument, migrateDocument } from '@joinery/http-client/document-requests'
 import type { ClientFeature } from '../client/parts.ts'
 import { contentCipherOf, type ReplicaOptions } from '../document/context.ts'
 import { mayWrite } from '../local/may-write.ts'
@@ -63,7 +64,7 @@ export const migrations: ClientFeature = {
       open() {
         if (!state) start()
       },
-      convert: (unmerged) => convert?.(unmerged),
+      convert: (obstacle) => convert?.(obstacle),
       onSwitch: start,
       touch: () => (planned === document.replicas.options.seed ? state?.touch() : start()),
       close: () => state?.close(),
@@ -90,13 +91,12 @@ function hostOf(
   const cipher = () => contentCipherOf(context, id)
   const send = (change: Uint8Array, level?: number): Promise<void> =>
     withCredentials(context, (options) => migrateDocument(id, change, options, level))
-  const submit = async (change: Uint8Array, isHeld?: true) =>
-    send((await cipher()?.migration(change, isHeld)) ?? change)
+  const encrypt = async (change: Uint8Array, isHeld?: true) => cipher()?.migration(change, isHeld) ?? change
   return {
     replica,
     types: types ?? typesOfMigrations(schema.migrations ?? []),
     mayWrite: () => !replica.access || mayWrite(replica.access),
-    submit,
+    submit: async (change, isHeld) => send(await encrypt(change, isHeld)),
     invalid: (message, cause) => new ClientError('CLIENT_ARGUMENT', message, { cause }),
     failureOf,
     warn: (problem, cause) => console.warn(`Joinery: in document "${id}", ${problem}:`, cause),
@@ -105,6 +105,10 @@ function hostOf(
     lock: () => context.tabs?.lock?.(`convert/${id}`),
     unsent: () => (cipher() ?? replica).unsent?.() as Promise<Unsent>,
     send,
+    stored: () => (cipher()?.stored().replica ?? replica) as StoredCopy,
+    download: () => withCredentials(context, (options) => downloadDocument(id, options)),
+    decrypt: async (snapshot) => cipher()?.snapshot(snapshot) ?? snapshot,
+    encrypt: (change) => encrypt(change, true),
     stash: (edit) => void replica.stash?.([cipher()?.seal(edit) ?? edit]),
   }
 }

@@ -38,7 +38,7 @@ export async function deliver(background: Background, delivery: Delivery): Promi
   let schema: Schema | undefined
   const all = { ...shape, id, context }
   const outcome = await background.run(
-    { ...all, convert: (unmerged) => convert?.(unmerged) },
+    { ...all, convert: (obstacle) => convert?.(obstacle) },
     isWanted,
     async (replica, until) => {
       convert = converterOf(all, replica)

@@ -39,6 +39,9 @@ const nameOf = (header: ChangeHeader): string => `${lastOf(header)}@${header.act
 /** Returns the `author` of the change that converts the unsent edits up to this one. */
 export const convertingUpTo = ({ header }: Change): string => CONVERTED + nameOf(header)
 
+const partsOf = (history: Unsent['history']): Uint8Array[] =>
+  history.flatMap((part) => (isSnapshot(part) || isChange(part) ? part : readBundle(part)))
+
 /** Returns the history without the edits, as single changes and snapshots. */
 export function storedParts({ history, edits }: Pick<Unsent, 'history' | 'edits'>): Uint8Array[] {
   // The history may also have later edits, which another tab has made in the meantime.
@@ -49,16 +52,31 @@ export function storedParts({ history, edits }: Pick<Unsent, 'history' | 'edits'
       .map(({ actor, first }) => [actor, first]),
   )
   const isStored = ({ actor, first }: ChangeHeader): boolean => first < (firsts.get(actor) ?? Infinity)
-  return history
-    .flatMap((part) => (isSnapshot(part) || isChange(part) ? part : readBundle(part)))
-    .filter((part) => isSnapshot(part) || isStored(openChange(part).header))
+  return partsOf(history).filter((part) => isSnapshot(part) || isStored(openChange(part).header))
+}
+
+/**
+ * A snapshot in the history may include unsent edits, which would then seem to have no effect. The server's document
+ * replaces it, and shows which of them are stored.
+ */
+export async function separated(unsent: Unsent, download: () => Promise<Uint8Array>): Promise<Unsent> {
+  const editsOutside = (snapshot: Uint8Array): Uint8Array[] => {
+    const { version } = openSnapshot(snapshot)
+    const isOutside = ({ actor, first }: ChangeHeader): boolean => version.get(actor) < first
+    return unsent.edits.filter((bytes) => isOutside(openChange(bytes).header))
+  }
+  const hasEdits = (part: Uint8Array): boolean => isSnapshot(part) && editsOutside(part).length < unsent.edits.length
+  if (!unsent.history.some(hasEdits)) return unsent
+  const stored = await download()
+  const history = unsent.history.map((part) => (hasEdits(part) ? stored : part))
+  return { ...unsent, history, edits: editsOutside(stored) }
 }
 
 /** Returns the batches that are below `level`. */
 export function outdatedBatches(unsent: Unsent, level: number): Batch[] {
   const stored = storedParts(unsent)
   const edits = unsent.edits.map((bytes) => openChange(bytes))
-  const levels = levelsOf(edits, stored)
+  const levels = levelsOf(edits, partsOf(unsent.history))
   const [parts, batches] = [[] as Uint8Array[], [] as Batch[]]
   const known = new Map<ActorId, number>()
   const note = (actor: ActorId, last: number): unknown => known.set(actor, Math.max(last, known.get(actor) ?? 0))
@@ -92,10 +110,13 @@ export function outdatedBatches(unsent: Unsent, level: number): Batch[] {
   return batches
 }
 
-/** An edit has the level of its actor, or that of the change that has converted it. */
-function levelsOf(edits: readonly Change[], stored: readonly Uint8Array[]): number[] {
+/**
+ * An edit has the level of its actor, or that of the change that has converted it. A tab may receive that change from
+ * the server before it learns that the edit is stored.
+ */
+function levelsOf(edits: readonly Change[], history: readonly Uint8Array[]): number[] {
   const converted = new Map<string | undefined, number>()
-  for (const { header } of [...stored.filter(isChange).map((bytes) => openChange(bytes)), ...edits])
+  for (const { header } of [...history.filter(isChange).map((bytes) => openChange(bytes)), ...edits])
     converted.set(header.author, Math.max(levelOf(header.actor), converted.get(header.author) ?? 0))
   let floor = 0
   const levelsFromLast = edits.toReversed().map((edit) => {

@@ -1,5 +1,4 @@
-/** Converts outdated edits, by running the migrations on the old form of the document without and with them. */
-import { readableSnapshot } from '../document/bare-doc.ts'
+/** Converts a device's outdated edits, and takes out those for which a migration throws. */
 import { encodeBundle } from '../document/bundle.ts'
 import type { Change } from '../document/change.ts'
 import { writtenFields } from '../document/change-fields.ts'
@@ -7,14 +6,11 @@ import type { ChangeOptions } from '../document/doc-types.ts'
 import { patchesOf } from '../document/history.ts'
 import type { TypeTable } from '../kernel/container.ts'
 import type { Patch } from '../kernel/patch.ts'
-import type { Target } from '../kernel/repetition.ts'
 import { anchoringIn } from '../kernel/spec.ts'
 import { firstWhere } from '../lists.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
-import { WritesSince } from '../repeat/writes.ts'
 import { type Batch, convertingUpTo } from './batches.ts'
-import { Counterparts } from './counterparts.ts'
-import { Merge } from './merge.ts'
+import { differenceOf, type Omitted } from './difference.ts'
 import { type Convertible, type Doc, Trial } from './trial.ts'
 
 /** What could not be converted, as `doc.refused` lists it. */
@@ -27,6 +23,25 @@ export interface Unconverted {
   /** The edits, as a bundle in base64. */
   readonly change: string
 }
+
+interface Source {
+  readonly id: string
+  readonly timeMicros: number
+  readonly changes: readonly Uint8Array[]
+}
+
+export const unconverted = (
+  { id, timeMicros, changes }: Source,
+  patches: readonly Patch[],
+  cause: unknown,
+): Unconverted => ({
+  id,
+  code: 'unconverted',
+  message: `a migration could not convert the edit: ${cause}`,
+  madeAtMs: Math.floor(timeMicros / 1000),
+  patches,
+  change: encodeBundle(changes).toBase64(),
+})
 
 /** Each search for an edit that a migration throws for runs it many times. */
 const SEARCHES_MAX = 8
@@ -93,35 +108,21 @@ export class Conversion {
 
   #convert(trial: Trial, base: readonly Uint8Array[], edits: readonly Change[]): void {
     const last = edits.at(-1) as Change
-    const old = trial.loadOld(base)
-    const seen = old.version()
-    const before = trial.migrate(old)
-    for (const { bytes } of edits) old.apply(bytes)
-    // The real document has the edits too, beside the migration.
-    before.apply(readableSnapshot(old))
-    const after = trial.migrate(old)
-
-    const authors = new Set(edits.map(({ header }) => header.actor))
-    const written = new WritesSince({ known: (actor) => (authors.has(actor) ? seen.get(actor) : Infinity) })
-    const merge = new Merge((trial.migrations.at(-1) as Convertible).to, new Counterparts(trial), written)
-    const [was, is, to] = [before, after, this.#target].map((doc) => doc.find([])) as [Target, Target, Target]
-    const root = { before: was, after: is, stored: to, timeMicros: last.header.timeMicros }
-    this.#target.change(() => merge.write(root), { author: convertingUpTo(last), undo: false })
-    const { omitted } = merge
-    const patches = omitted.map(({ patch }) => patch)
-    if (omitted[0]) this.#report(edits, patches, omitted[0].reason)
+    const write = differenceOf(trial, { base, parts: bytesOf(edits), timeMicros: last.header.timeMicros })
+    let omitted: Omitted | undefined
+    this.#target.change(
+      () => {
+        omitted = write(this.#target)
+      },
+      { author: convertingUpTo(last), undo: false },
+    )
+    if (omitted) this.#report(edits, omitted.patches, omitted.reason)
   }
 
   #report(edits: readonly Change[], patches: readonly Patch[], cause: unknown): void {
     const last = edits.at(-1) as Change
-    this.unconverted.push({
-      id: convertingUpTo(last),
-      code: 'unconverted',
-      message: `a migration could not convert the edit: ${cause}`,
-      madeAtMs: Math.floor(last.header.timeMicros / 1000),
-      patches,
-      change: encodeBundle(bytesOf(edits)).toBase64(),
-    })
+    const source = { id: convertingUpTo(last), timeMicros: last.header.timeMicros, changes: bytesOf(edits) }
+    this.unconverted.push(unconverted(source, patches, cause))
   }
 }
 

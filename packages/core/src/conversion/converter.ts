@@ -4,10 +4,12 @@ import { openChange } from '../document/change.ts'
 import { countSuffixes } from '../document/migration-marks.ts'
 import type { ConversionHost, Converter, MigrationPlan } from '../document/migration-plan.ts'
 import { inputOf, stepsOf } from '../document/migration-steps.ts'
-import { type Outgoing, outdatedBatches, storedParts } from './batches.ts'
+import { type Outgoing, outdatedBatches, separated, storedParts } from './batches.ts'
 import { closedLevel } from './closed-fields.ts'
 import { Conversion } from './convert.ts'
+import { isMigratedFurther } from './divergence.ts'
 import { levelOf } from './levels.ts'
+import { bringBack } from './recovery.ts'
 import { advance } from './seeded.ts'
 import { type Convertible, loadParts } from './trial.ts'
 
@@ -17,10 +19,14 @@ const BUNDLE_BYTES_MAX = 2 ** 22
 export function converter<E>(plans: readonly MigrationPlan[], host: ConversionHost<E>): Converter {
   const migrations = plans.flatMap(({ convertible }) => convertible ?? [])
   let hasFailed = false
-  return async (unmerged) => {
+  const run = (obstacle: Parameters<Converter>[0]): Promise<boolean> => {
+    if (obstacle === 'diverged') return bringBack(plans, host)
+    return obstacle ? advance(plans, host, obstacle) : attempt(plans, migrations, host)
+  }
+  return async (obstacle) => {
     const release = await host.lock()
     try {
-      const isCurrent = await (unmerged ? advance(plans, host, unmerged) : attempt(plans, migrations, host))
+      const isCurrent = await run(obstacle)
       hasFailed = false
       return isCurrent
     } catch (cause) {
@@ -29,6 +35,7 @@ export function converter<E>(plans: readonly MigrationPlan[], host: ConversionHo
       if (kind === 'later' || kind === 'unreadable' || kind === 'closed') return true
       hasFailed = !hasFailed
       if (hasFailed) return true
+      if (obstacle === 'diverged' && kind === undefined) return 'unmergeable'
       throw cause
     } finally {
       release?.()
@@ -42,7 +49,7 @@ async function attempt<E>(
   host: ConversionHost<E>,
 ): Promise<boolean> {
   const level = migrations.length
-  const unsent = await host.unsent()
+  const unsent = await separated(await host.unsent(), async () => host.decrypt(await host.download()))
   const { replica, types } = host
   const { doc } = replica
   if (Math.max(closedLevel(doc), countSuffixes(doc.incarnation)) > level) return false
@@ -52,6 +59,7 @@ async function attempt<E>(
   const [first] = unsent.edits
   const stored = inputOf(loadParts(storedParts(unsent), first ? openChange(first).header.incarnation : '', types))
   const input = { ...stored, incarnation: doc.incarnation }
+  if (isMigratedFurther(input.version(), doc.version())) return true
   const step = stepsOf(plans, doc.incarnation, false).find((each) => each.name && !each.isDone(input))
   if (step) {
     await host.submit(

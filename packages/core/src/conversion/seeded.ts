@@ -12,7 +12,7 @@ import { outdatedBatches } from './batches.ts'
 import { Conversion } from './convert.ts'
 import { levelOf } from './levels.ts'
 import { isOutdated } from './outdated.ts'
-import { type Convertible, type Doc, loadParts } from './trial.ts'
+import { type Convertible, type Doc, loadParts, scratch } from './trial.ts'
 
 export function upgradeSeeded(
   plans: readonly MigrationPlan[],
@@ -66,7 +66,7 @@ function upgrade(migrations: readonly Convertible[], types: TypeTable, history: 
     beginning.push(withIdsOf(change, unnamed(replica), change.header.actor).bytes)
   }
   const batches = outdatedBatches({ history: [seed], edits, outgoing: [] }, migrations.length)
-  const target = loadParts([...beginning, ...edits], incarnation, types, 'writer')
+  const target = loadParts([...beginning, ...edits], incarnation, types, scratch('writer'))
   target.subscribe(({ bytes }) => edits.push(bytes as Uint8Array))
   const conversion = new Conversion(migrations, types, target)
   for (const batch of batches) conversion.add(batch)

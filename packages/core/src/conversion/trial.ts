@@ -24,6 +24,9 @@ export interface Convertible {
   runAs(author: ReplicaId, snapshot: Uint8Array, types: TypeTable, watch: Watch): Uint8Array
 }
 
+/** Names the author of a copy that never leaves the device. */
+export const scratch = (name: string): ReplicaId => `joinery:conversion:${name}` as ReplicaId
+
 export class Trial {
   readonly migrations: readonly Convertible[]
   readonly sources: Sources = new Sources()
@@ -39,10 +42,10 @@ export class Trial {
   }
 
   /** Leaves out what migrations and newer releases have written, which would keep a migration from doing its work. */
-  loadOld(parts: readonly Uint8Array[], name?: string): Doc {
+  loadOld(parts: readonly Uint8Array[], name = 'reader'): Doc {
     const { from } = this.migrations[0] as Convertible
     const types: TypeTable = (tag, place) => (typeIn(from, tag, place) ? this.#types(tag, place) : undefined)
-    return loadParts(parts, this.#incarnation, types, name)
+    return loadParts(parts, this.#incarnation, types, scratch(name))
   }
 
   /** Returns a migrated copy. Rethrows the errors of the migrations. */
@@ -69,8 +72,13 @@ export class Trial {
 }
 
 /** Decodes everything at once, and leaves out the containers for which `types` has no class. */
-export function loadParts(parts: readonly Uint8Array[], incarnation: string, types: TypeTable, name = 'reader'): Doc {
-  const actor = unnamedActor(`joinery:conversion:${name}` as ReplicaId)
+export function loadParts(
+  parts: readonly Uint8Array[],
+  incarnation: string,
+  types: TypeTable,
+  author: ReplicaId = scratch('reader'),
+): Doc {
+  const actor = unnamedActor(author)
   const doc = new BareDoc<FieldSpecs, JsonValue>({ actor, incarnation, types, keepUnknownTypes: true })
   for (const part of parts) doc.apply(part)
   return doc

@@ -56,6 +56,12 @@ export interface MigrationHost<E> {
   onStatus(): void
 }
 
+export interface StoredCopy {
+  readonly doc: BareDoc<FieldSpecs, JsonValue>
+  readonly state?: { readonly pending: readonly { readonly bytes: Uint8Array }[] } | undefined
+  unsent(): Promise<Unsent>
+}
+
 export interface ConversionHost<E> extends MigrationHost<E> {
   /** Keeps other tabs from converting the same edits. Resolves to a function that releases the lock. */
   lock(): Promise<(() => void) | undefined> | undefined
@@ -63,16 +69,25 @@ export interface ConversionHost<E> extends MigrationHost<E> {
   unsent(): Promise<Unsent>
   /** @param isHeld whether the migration was computed without the unsent edits. */
   submit(change: Uint8Array, isHeld?: true): Promise<void>
-  /** Submits edits that have been converted to a level. */
-  send(bundle: Uint8Array, level: number): Promise<void>
+  /** Submits a bundle or snapshot whose edits have been converted to a level. */
+  send(payload: Uint8Array, level: number): Promise<void>
+  /** Returns the device's copy in the form that the server stores. */
+  stored(): StoredCopy
+  /** Returns a snapshot of the server's copy. */
+  download(): Promise<Uint8Array>
+  /** Returns the content of a snapshot in the stored form. */
+  decrypt(snapshot: Uint8Array): Promise<Uint8Array>
+  /** Returns the stored form of a migration that was computed without the unsent edits. */
+  encrypt(migration: Uint8Array): Promise<Uint8Array>
   stash(edits: Unconverted): void
 }
 
 /**
- * Makes one attempt. Resolves to whether the edits should be sent again, and to false if the page has to reload.
- * @param unmerged the server's document, if it has another seed and the edits wait for it to have their form.
+ * Makes one attempt. Resolves to true if the client should subscribe again, and to false if the page has to reload.
+ * @param obstacle why the device's whole copy cannot merge with the server's: that one, if it has another seed, or
+ * `diverged` if the server has lost changes.
  */
-export type Converter = (unmerged?: Doc) => Promise<boolean>
+export type Converter = (obstacle?: Doc | 'diverged') => Promise<boolean | 'unmergeable'>
 
 export interface MigrationRun<E> {
   /** Whether the document still needs a migration. */

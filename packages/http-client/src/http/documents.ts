@@ -1,4 +1,4 @@
-/** Requests that delete a document, migrate it, or read its history. */
+/** Requests that delete, download or migrate a document, or read its history. */
 import type { JsonValue, Patch } from '@joinery/core'
 import { ClientError } from '../errors.ts'
 import { type DocumentRequestOptions, send } from './send.ts'
@@ -8,9 +8,15 @@ export async function deleteDocument(id: string, options: DocumentRequestOptions
   await send({ method: 'DELETE', path: `/docs/${encodeURIComponent(id)}` }, options)
 }
 
+/** Returns a snapshot of the server's document. Throws the same errors as `send`. */
+export async function downloadDocument(id: string, options: DocumentRequestOptions): Promise<Uint8Array> {
+  const { bytes } = await send({ method: 'GET', path: `/docs/${encodeURIComponent(id)}?bytes=true` }, options)
+  return Uint8Array.fromBase64(bytes as string)
+}
+
 /**
  * Submits a migration. Also succeeds if the server already has it. Throws the same errors as `send`.
- * @param level if given, `change` is a bundle of edits that were converted for this many migrations.
+ * @param level if given, `change` is a bundle or snapshot whose edits were converted for this many migrations.
  */
 export async function migrateDocument(
   id: string,

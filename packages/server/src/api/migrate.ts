@@ -38,7 +38,7 @@ export async function submitChanges(
     const { document } = await live.open(caller, wanted)
     try {
       if (document.incarnation === '') throw new ServerError('NOT_FOUND', 'the document to migrate does not exist')
-      const made = { principal: caller, source: {}, type: 'doc', mayRecover: false }
+      const made = { principal: caller, source: {}, type: 'doc', mayRecover: changes.level !== undefined }
       const { refusal } = await document.submit({ ...made, ...changes })
       if (refusal !== undefined) throw refusal
       return true

@@ -28,6 +28,7 @@ import type { Arrived } from './attributes.ts'
 import { bindAuthor, checkAuthor, checkMigration, checkSeed } from './author.ts'
 import type { Hooks } from './hooks.ts'
 import type { BatchChecks } from './late-refusal.ts'
+import { checkRecovery } from './lost-migrations.ts'
 import { recover } from './recovery.ts'
 import type { Room } from './room.ts'
 import { checkTime, writeTimeMax } from './times.ts'
@@ -71,7 +72,9 @@ export function admit(
       if (rules.denied !== undefined) throw rules.denied
       // A snapshot contains other authors' changes, which the server cannot verify, so check the sender's role.
       refuse(denial(rules.rights.of(rules.principal), roleToRecover(rules.rights.exists)))
-      rules.hooks.beforeApply(doc, { fields: openSnapshot(bytes).fields, isRecovery: true })
+      const { fields, version } = openSnapshot(bytes)
+      checkRecovery(doc, version, rules.submission.level !== undefined)
+      rules.hooks.beforeApply(doc, { fields, isRecovery: true })
       const arrived = rules.room.admit(doc, bytes, () => recover(doc, bytes, { type: rules.type, timeMaxMicros }))
       return arrived.length === 0 ? undefined : arrived
     }

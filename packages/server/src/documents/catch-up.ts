@@ -16,7 +16,7 @@ import {
 } from '@joinery/sync'
 import { vectorCatchUpBytesMax } from './limits.ts'
 import type { FoundDocument, LoadedDocument } from './loaded-document.ts'
-import { isMigratedAgain } from './lost-migrations.ts'
+import { checkCatchUp, isMigratedAgain } from './lost-migrations.ts'
 import { actorOf } from './session-refusal.ts'
 import { isShortTail, readBundle, readStoredState } from './stored-state.ts'
 import type { Transfers } from './transfer-cache.ts'
@@ -74,6 +74,7 @@ export class CatchUps {
     if (await isMigratedAgain(from, found)) {
       throw new SessionRefusal('incarnation_mismatch', 'the document has a conflicting migration')
     }
+    checkCatchUp(from, found)
     if (from.by === 'vector') return (await this.#sinceVector(from, found)) ?? this.#snapshot(found, 0)
     if (from.storeId !== this.#store.identity.storeId || from.version > head.version) return this.#snapshot(found, 0)
     return (await this.#sincePosition(from.version, head)) ?? this.#snapshot(found, from.version)

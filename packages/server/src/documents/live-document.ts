@@ -20,7 +20,7 @@ import { CatchUps } from './catch-up.ts'
 import { Inbox, type InboxOptions } from './inbox.ts'
 import { LiveAccess } from './live-access.ts'
 import type { FoundDocument } from './loaded-document.ts'
-import { ClaimedMigrations } from './lost-migrations.ts'
+import { LackingCopies } from './lost-migrations.ts'
 import type { Peers } from './peers.ts'
 import { RecoveryTurn } from './recovery.ts'
 import { asSessionRefusal } from './session-refusal.ts'
@@ -62,7 +62,7 @@ export class LiveDocument implements HostedDocument {
   readonly authors: AuthorBoard = new AuthorBoard()
   readonly catchUps: CatchUps
   readonly recovery: RecoveryTurn = new RecoveryTurn()
-  readonly migrations: ClaimedMigrations = new ClaimedMigrations()
+  readonly lacking: LackingCopies = new LackingCopies()
   incarnation: string
   /** The stream of the document's values, created when the first client subscribes over HTTP. */
   values: ValueStream | undefined
@@ -149,15 +149,15 @@ export class LiveDocument implements HostedDocument {
     this.access.update(head)
     this.incarnation = incarnation
     nameAuthors(this.authors, stored)
-    if (this.feed.head !== version - stored.length || this.migrations.isRivalledBy(stored)) this.#skipTo(version)
+    if (this.feed.head !== version - stored.length || this.lacking.mayConflictWith(stored)) this.#skipTo(version)
     else this.feed.add(stored.map(({ change }, i) => ({ change, source: sources?.[i] })))
   }
 
-  /** Advances the feed. If any client holds a lost migration, all clients must resubscribe to check for conflicts. */
+  /** Advances the feed. If any client holds lost changes, all clients must resubscribe to check for conflicts. */
   #skipTo(version: number): void {
-    if (!this.migrations.isEmpty) {
-      this.migrations.clear()
-      this.feed.end('unavailable', 'the document may have been migrated again: subscribe again')
+    if (!this.lacking.isEmpty) {
+      this.lacking.clear()
+      this.feed.end('unavailable', 'the document may conflict with lost changes: subscribe again')
       this.values = undefined
     }
     this.feed.jump(version)

@@ -1,16 +1,24 @@
 /**
- * Handles migrations that a client has and this server has lost. If the document is migrated again from another state,
- * merging both results would duplicate data. The server's result wins, and the client sets its copy aside.
+ * Keeps a copy with lost changes from merging with the server's if their migrations differ. If both have run one with
+ * different results, merging would duplicate data: the server's wins, and the client sets its copy aside. If only one
+ * has run it, an owner's device converts the edits of the other (`core/src/conversion/DESIGN.md`).
  */
-import { type ActorId, type Doc, isMigrationActor, isSnapshot, openChange, replicaOf } from '@joinery/core'
-import type { From, LogEntry } from '@joinery/sync'
+import {
+  type ActorId,
+  type Doc,
+  isMigrationActor,
+  isSnapshot,
+  openChange,
+  replicaOf,
+  VersionVector,
+} from '@joinery/core'
+import { includes, isMigratedFurther, needsConversion } from '@joinery/core/internal'
+import { type From, type LogEntry, SessionRefusal } from '@joinery/sync'
 import { arrivedWith } from './attributes.ts'
 import type { FoundDocument } from './loaded-document.ts'
 import { actorOf } from './session-refusal.ts'
 
 const CLAIMS_MAX = 1_000
-
-const areRivals = (one: ActorId, other: ActorId): boolean => one !== other && replicaOf(one) === replicaOf(other)
 
 /** Returns whether `authors` includes a migration that the document has applied with a different result. */
 export function hasRivalMigration(doc: Doc, authors: readonly ActorId[]): boolean {
@@ -34,26 +42,56 @@ export async function isMigratedAgain(from: From, { head, opened, load }: FoundD
   return doc !== undefined && hasRivalMigration(doc, migrations)
 }
 
-/** Tracks the migrations of subscribers that hold lost changes, to avoid sending them a conflicting migration. */
-export class ClaimedMigrations {
-  readonly #actors = new Set<ActorId>()
+export const versionOf = ({ entries }: Extract<From, { by: 'vector' }>): VersionVector =>
+  new VersionVector(entries.map(([actor, counter]) => [actorOf(actor), counter]))
 
-  get isEmpty(): boolean {
-    return this.#actors.size === 0
-  }
+/** Throws `SessionRefusal` if the document has changed since a client subscribed, so that they must not merge. */
+export function checkCatchUp(from: From, { opened }: FoundDocument): void {
+  if (from.by === 'vector' && opened?.doc && isDiverged(versionOf(from), opened.doc.version())) throw changedMeanwhile()
+}
 
-  add(from: From): void {
-    for (const actor of migrationsOf(from)) if (this.#actors.size < CLAIMS_MAX) this.#actors.add(actor)
+/** Whether a copy with lost changes must not merge with the server's before a device has converted their edits. */
+export const isDiverged = (copy: VersionVector, stored: VersionVector): boolean =>
+  needsConversion(copy, stored) && !includes(stored, copy)
+
+/**
+ * Throws `SessionRefusal` if merging a snapshot would leave edits in an old form.
+ * @param isConverted whether the sender has merged the server's copy into it. Later changes may make that wrong.
+ */
+export function checkRecovery(doc: Doc, snapshot: VersionVector, isConverted: boolean): void {
+  const stored = doc.version()
+  if (isConverted ? !includes(snapshot, stored) : isDiverged(snapshot, stored)) throw changedMeanwhile()
+}
+
+const changedMeanwhile = () =>
+  new SessionRefusal('unavailable', 'the document has changed meanwhile: subscribe again', { retryAfterMs: 1_000 })
+
+/** Knows whether subscribers hold lost changes, and so must not receive a commit that their copies conflict with. */
+export class LackingCopies {
+  isEmpty = true
+  /** The migrations and markers that these subscribers have, and the document lacks. */
+  readonly #lost = new Set<ActorId>()
+  #isMigratedFurther = false
+
+  add(copy: VersionVector, stored: VersionVector): void {
+    this.isEmpty = false
+    this.#isMigratedFurther ||= isMigratedFurther(copy, stored)
+    for (const [actor, last] of copy.entries())
+      if (isMigrationActor(actor) && last > stored.get(actor) && this.#lost.size < CLAIMS_MAX) this.#lost.add(actor)
   }
 
   clear(): void {
-    this.#actors.clear()
+    this.isEmpty = true
+    this.#isMigratedFurther = false
+    this.#lost.clear()
   }
 
-  isRivalledBy(entries: readonly LogEntry[]): boolean {
+  /** Whether entries have a migration that the copies lack, or anything that their lost migrations have not seen. */
+  mayConflictWith(entries: readonly LogEntry[]): boolean {
     if (this.isEmpty) return false
-    const arrived = entries.flatMap(authorsOf).filter(isMigrationActor)
-    return arrived.some((actor) => [...this.#actors].some((claimed) => areRivals(actor, claimed)))
+    const arrived = new Set(entries.flatMap(authorsOf).filter(isMigrationActor))
+    this.#isMigratedFurther &&= !this.#lost.isSubsetOf(arrived)
+    return this.#isMigratedFurther || !arrived.isSubsetOf(this.#lost)
   }
 }
 

@@ -1,10 +1,14 @@
 /** Acts on a document's condition when a client subscribes: asks for what is lost, or warns the operator. */
+import { VersionVector } from '@joinery/core'
+import { isMigratedFurther } from '@joinery/core/internal'
 import { type Opened, type Role, SessionRefusal } from '@joinery/sync'
+import { LACKING } from '@joinery/sync/internal'
 import type { ServiceParts } from '../api/assemble.ts'
 import { documentAttributes } from '../documents/attributes.ts'
 import { UNKNOWN } from '../documents/catch-up.ts'
 import type { LiveDocument } from '../documents/live-document.ts'
 import type { Losses, Opening } from '../documents/losses.ts'
+import { isDiverged, versionOf } from '../documents/lost-migrations.ts'
 import { denial } from '../permissions/permission.ts'
 import { conditionOf, hasReceived } from './condition.ts'
 import { LossReports } from './loss-reports.ts'
@@ -12,6 +16,7 @@ import { whenBack } from './lost-changes.ts'
 
 /** A reserved incarnation, sent to a client to make it set its copy aside. No real document uses it. */
 const MIGRATED_AGAIN = 'joinery:migrated-again'
+const UNCONVERTED = 'the server has lost changes that only the latest release can bring back: reload the application'
 
 export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'compare'> {
   readonly #parts: ServiceParts
@@ -85,16 +90,28 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
     const { registry, scheduler, sessionLimits, onWarning } = this.#parts
     if (from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) return {}
     const mayRecover = denial(permission, role) === undefined
-    if ((await found?.isBehind()) || (mayRecover && !document.recovery.begin(scheduler.nowMs()))) {
+    const { doc } = found?.opened ?? (await found?.load()) ?? {}
+    const [copy, stored] = [versionOf(from), doc?.version() ?? new VersionVector()]
+    const refusal = doc && refusalOf(copy, stored, mayRecover)
+    if ((await found?.isBehind()) || (mayRecover && !refusal && !document.recovery.begin(scheduler.nowMs()))) {
       const { retryAfterMs } = sessionLimits
       throw new SessionRefusal('rate_limited', 'another client is restoring changes that the server lost', {
         retryAfterMs,
       })
     }
-    document.migrations.add(from)
     if (!mayRecover) this.#reports.report(document.key, { what: 'changes', principal, owns: from.owns })
+    if (refusal) throw refusal
+    document.lacking.add(copy, stored)
     return { isLacking: mayRecover, whenBack: (onBack) => whenBack({ document, from, registry, onWarning }, onBack) }
   }
+}
+
+/** A copy that has merged with the server's would hide which edits a migration has seen. */
+function refusalOf(copy: VersionVector, stored: VersionVector, mayRecover: boolean): SessionRefusal | undefined {
+  const isApart = isDiverged(copy, stored)
+  if (mayRecover) return isApart ? new SessionRefusal('outdated', UNCONVERTED) : undefined
+  // Nor may the device send old edits, whose conversions would follow only after the lost migration.
+  return isApart || isMigratedFurther(copy, stored) ? new SessionRefusal('missing_dependencies', LACKING) : undefined
 }
 
 /** Returns whether the client's position predates a repair or rollback, which may have dropped its changes. */

@@ -1,4 +1,4 @@
-/** A restore loses a migration, and a device that never had it migrates the document again. */
+/** A restore loses a migration, or edits that a later migration should have converted. */
 import { Doc, defineMigration, defineSchema, lww, SchemaDoc, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { describe, expect, it } from 'vitest'
@@ -11,8 +11,8 @@ const toText = defineMigration({ name: 'text', from: before, to: schema }, ({ no
   notes.insert(0, old.notes.value ?? '')
 })
 
-async function setNotes(site: Site, value: string): Promise<void> {
-  const { client, close } = site.connect('ann')
+async function setNotes(site: Site, value: string, who = 'ann'): Promise<void> {
+  const { client, close } = site.connect(who)
   const doc = client.open('plan', before)
   await doc.loaded
   doc.change(({ notes }) => notes.set(value))
@@ -32,12 +32,17 @@ async function open(site: Site, who: string) {
   return { doc, close, sign, shown: () => doc.toJSON().notes, aside: () => doc.refused.list.map(({ value }) => value) }
 }
 
-/** Ben has a migration that the backup lacks. */
-async function migratedAfterBackup(role: string, edited?: string): Promise<Site> {
+async function startTeam(role: string): Promise<Site> {
   const site = await startSite()
   await setNotes(site, 'hello')
   for (const [user, given] of Object.entries({ ann: 'owner', ben: role, cid: 'writer' })) await site.grant(user, given)
   await site.backUp()
+  return site
+}
+
+/** Ben has a migration that the backup lacks. */
+async function migratedAfterBackup(role: string, edited?: string): Promise<Site> {
+  const site = await startTeam(role)
   if (edited !== undefined) await setNotes(site, edited)
   const ben = await open(site, 'ben')
   await ben.sign()
@@ -69,6 +74,52 @@ describe.each(['new id', 'same id'] as const)('after a restore with the %s', (ho
     await expect.poll(() => stored(site)).toMatch(/^hello (ben cid|cid ben)$/)
     expect(ben.aside()).toEqual([])
   })
+
+  it('a migration that is brought back converts the old edits that it has missed', async () => {
+    const site = await migratedAfterBackup('owner')
+    await site.restore(how)
+    await setNotes(site, 'oh hello', 'cid')
+    const ben = await open(site, 'ben')
+    await expect.poll(ben.shown).toBe('oh hello ben')
+    expect(ben.aside()).toEqual([])
+    expect(await stored(site)).toBe('oh hello ben')
+  })
+})
+
+/** Ben has received an old edit that the backup lacks. */
+async function editedAfterBackup(role: string): Promise<Site> {
+  const site = await startTeam(role)
+  await setNotes(site, 'oh hello')
+  const ben = site.connect('ben')
+  await ben.client.open('plan', before).loaded
+  await ben.close()
+  await site.restore('new id')
+  return site
+}
+
+it('old edits that are brought back after a migration wait for the new release, which converts them', async () => {
+  const site = await editedAfterBackup('owner')
+  await (await open(site, 'cid')).sign()
+  const { client, close } = site.connect('ben')
+  const old = client.open('plan', before)
+  await expect.poll(() => old.status.needsReload).toBe(true)
+  expect(old.toJSON()).toEqual({ notes: 'oh hello' })
+  await close()
+  const ben = await open(site, 'ben')
+  await expect.poll(ben.shown).toBe('oh hello cid')
+  expect(await stored(site)).toBe('oh hello cid')
+})
+
+it('a connected device that may not bring old edits back keeps them apart from a later migration', async () => {
+  const site = await editedAfterBackup('writer')
+  const { client, close } = site.connect('ben')
+  const old = client.open('plan', before)
+  await expect.poll(() => site.logged()).toContain('a device has changes')
+  await (await open(site, 'cid')).sign()
+  await expect.poll(() => old.status.connection).not.toBe('live')
+  await close()
+  await site.grant('ben', 'owner')
+  await expect.poll((await open(site, 'ben')).shown).toBe('oh hello cid')
 })
 
 it('a connected device that cannot bring its migration back is not sent another one', async () => {

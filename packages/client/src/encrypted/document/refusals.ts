@@ -57,7 +57,9 @@ export class Refusals<S extends FieldSpecs> {
   /** The edits in refused envelopes that are not in the carrier, by the id of the envelope. */
   readonly #detached = new Map<string, readonly ChangeRecord[]>()
   #withdrawn: string | undefined
-  #shown: { readonly of: readonly StashedEdit[]; readonly list: readonly StashedEdit[] } | undefined
+  #shown:
+    | { readonly of: readonly StashedEdit[]; readonly opened: number; readonly list: readonly StashedEdit[] }
+    | undefined
 
   constructor(parts: RefusalParts<S>) {
     this.#parts = parts
@@ -67,11 +69,14 @@ export class Refusals<S extends FieldSpecs> {
     const { carrier, inbox } = this.#parts
     if (carrier.refusedCount === 0 || inbox.state === 'loading') return NONE
     const of = carrier.refused
-    if (this.#shown?.of !== of) {
+    // An edit of a refused document is listed before the inbox has read its envelope.
+    const opened = inbox.envelopes.size
+    if (this.#shown?.of !== of || this.#shown.opened !== opened) {
       const { groups, rest } = this.#split()
       const list = groups.map(({ edit }) => edit)
       this.#shown = {
         of,
+        opened,
         list:
           rest[0] && !rest.every((edit) => this.#isCompaction(edit)) ? [...list, this.#describe(rest[0], rest)] : list,
       }

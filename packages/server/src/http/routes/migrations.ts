@@ -11,7 +11,8 @@ const migration = z.strictObject({
     .base64()
     .meta({ format: 'byte', description: 'The base64-encoded result of `migration.change(snapshot)` in core.' }),
   level: z.int().positive().optional().meta({
-    description: 'If given, `change` is a bundle of edits that the client has converted for this many migrations.',
+    description:
+      'If given, `change` is a bundle of edits that the client has converted for this many migrations, or an owner’s snapshot that also brings back lost changes.',
   }),
 })
 

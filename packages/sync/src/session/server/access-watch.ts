@@ -17,7 +17,8 @@ export interface AccessWatchOptions {
   readonly whenBack?: Opened['whenBack']
 }
 
-const LACKING = "the server has lost changes that this device has; keep this copy until an owner's device has sent them"
+export const LACKING: string =
+  "the server has lost changes that this device has; keep this copy until an owner's device has sent them"
 
 export class AccessWatch {
   readonly #options: AccessWatchOptions

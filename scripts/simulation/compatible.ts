@@ -10,16 +10,7 @@ const incompatible: readonly (readonly Feature[])[] = [
   ['encryption', 'jointCreation'],
 ]
 
-/**
- * Combinations with known faults, which seeds avoid. Each is named after a history in the corpus that must still fail,
- * so a test reports an exclusion that is no longer needed.
- */
-export const exclusions: Readonly<Record<string, readonly Feature[]>> = {
-  'migration-misses-an-edit-after-a-restore': ['migrated', 'restore'],
-  'migration-misses-an-edit-after-damage': ['migrated', 'damage'],
-}
-
 export function areCompatible(present: readonly Feature[]): boolean {
   const isPresent = (feature: Feature) => present.includes(feature)
-  return ![...incompatible, ...Object.values(exclusions)].some((features) => features.every(isPresent))
+  return !incompatible.some((features) => features.every(isPresent))
 }
