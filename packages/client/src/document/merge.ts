@@ -73,10 +73,7 @@ export function mergeStored<S extends FieldSpecs>(
     // Without enough history the base includes pending edits, which another tab's replacement may have removed.
     const base = () => (cause === 'replaced' ? (baseOf(logged) ?? []) : earliestBaseOf(logged))
     const received = isContinued ? (updatesSince(logged, scratch.version()) ?? base()) : []
-    // Edits after the void replacement may depend on what that state has received.
-    const isShared = later.length > 0 && current.doc.incarnation === scratch.incarnation
-    const since = isShared ? (updatesSince(current, scratch.version()) ?? baseOf(current) ?? []) : []
-    return carry(scratch, node, [...received, ...since, ...loaded.importedUpdates], edits)
+    return carry(scratch, node, [...received, ...loaded.importedUpdates], edits)
   }
 
   const parts = [...loaded.parts, ...updates, ...kept.map(({ bytes }) => bytes)]
