@@ -55,6 +55,26 @@ it('keeps a conflict on the device that has edited a shared document without a c
   expect(problemsOf(anns)).toEqual([])
 })
 
+it.each(['saved', 'refused'])('begins a conflict only when an edit of the shared document is %s', async (outcome) => {
+  const { at, ben, anns, bens } = await startShared()
+  const phone = await addDevice(at, 'ben', ben)
+  await ben.disconnect()
+  bens.change(({ title }) => title.set('unsent'))
+  const doc = await writeOffline(phone, 'private')
+  // A draft can reach the server without the envelope that replaces it.
+  bridgeOf(doc).dispatch.maySend = () => true
+  await phone.connect()
+  await expect.poll(() => problemsOf(anns)).toEqual(['no-key'])
+  if (outcome === 'refused') await documentEncryption(anns).share('user:ben', { role: 'reader' })
+  await ben.connect()
+  if (outcome === 'refused') {
+    await until(() => bens.status.refused > 0 && bridgeOf(bens).membership?.self?.role !== 'writer')
+    expect(JSON.stringify(bens.refused.list.map(({ patches }) => patches))).toContain('unsent')
+    await bens.refused.discard()
+  } else await expect.poll(() => anns.toJSON().title).toBe('unsent')
+  await expectState(bens, 'conflict')
+})
+
 it.each(['open', 'closed'])(
   'merges an offline edit of an own document that is %s and was never loaded',
   async (how) => {

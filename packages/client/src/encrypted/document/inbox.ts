@@ -124,6 +124,7 @@ export class Inbox {
     this.unsent.clear()
     // A tab or release that does not hold drafts back has sent them.
     if (this.drafts.size > 0) this.invalidate()
+    if (this.decision?.isPostponed) this.invalidate()
     this.drafts.clear()
     return isPrivate && this.trust.notePrivate()
   }
@@ -211,6 +212,7 @@ export class Inbox {
       return this.trust.decide(held, doc.incarnation, {
         stored: writtenEpochs(held, texts),
         unsent: writtenEpochs(held, unsent),
+        isSending: unsent.length > 0,
       })
     }
     let decision = await decide()

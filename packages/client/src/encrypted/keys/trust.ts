@@ -25,6 +25,8 @@ interface Pin {
 export interface Decision {
   readonly state: EncryptionState
   readonly membership: Membership
+  /** Whether a conflict is to begin once the device has no unsent edits. */
+  readonly isPostponed?: boolean
   /** The log that the person has yet to accept, and who added them to it. */
   readonly offer?: {
     readonly membership: Membership
@@ -39,6 +41,8 @@ interface WrittenEpochs {
   readonly stored: readonly string[]
   /** The device's unsent edits move into a log that it has followed before, or that the person has signed. */
   readonly unsent: readonly string[]
+  /** Whether the device has unsent edits of any epoch. */
+  readonly isSending: boolean
 }
 
 export function contactOf({ who, root }: Identity): Contact {
@@ -73,7 +77,9 @@ export class Trust {
     const membership = new Membership(held, head)
     const isStoredPrivately = written.stored.some((epoch) => !head || membership.outside.has(epoch))
     const hasDrafts = written.unsent.some((epoch) => membership.outside.has(epoch))
-    const hasPrivateEdits = isStoredPrivately || (hasDrafts && membership.self?.role === 'reader')
+    // A conflict hides the content of the log, without which the device can neither convert nor show a refused edit.
+    const isPostponed = isStoredPrivately && isPinned && written.isSending
+    const hasPrivateEdits = (isStoredPrivately && !isPostponed) || (hasDrafts && membership.self?.role === 'reader')
     this.#wasPrivate ||= isStoredPrivately || this.#isPrivateStored
     if (rival !== undefined || (isPinned && !(head && descendsFrom(head, pin.head)))) {
       return {
@@ -101,7 +107,7 @@ export class Trust {
         return { state: hasPrivateEdits || hasDrafts ? 'conflict' : 'invited', membership: unshared, offer }
     }
     if (head) this.follow(head, incarnation)
-    return { state: membership.sealer ? 'ready' : 'waiting-for-key', membership }
+    return { state: membership.sealer ? 'ready' : 'waiting-for-key', membership, isPostponed }
   }
 
   /** Called when the server has stored edits outside a log. Returns whether that is news. */
