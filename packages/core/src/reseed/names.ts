@@ -8,7 +8,8 @@ import type { Origin } from './match.ts'
 export function idsBy(replicas: readonly ReplicaId[], beforeNode = ''): RegExp {
   const authors = replicas.map((replica) => RegExp.escape(JSON.stringify(replica).slice(1, -1))).join('|')
   const suffixes = replicas.map((replica) => shortName(unnamed(replica))).join('|')
-  return new RegExp(`\\d+@(?:${authors})~[\\w-]{16}|${beforeNode}[0-9a-z]+\\.(?:${suffixes})`, 'g')
+  // Counters are safe integers. Without the bounds, a long word would take quadratic time.
+  return new RegExp(`\\d{1,16}@(?:${authors})~[\\w-]{16}|${beforeNode}[0-9a-z]{1,11}\\.(?:${suffixes})`, 'g')
 }
 
 /** Every id of a seed contains one of these strings. */

@@ -173,6 +173,14 @@ test('an edit of a record that the migration has deleted reaches its copy', () =
   expect(doc.toJSON().tasks.map(({ title }) => title)).toEqual(['Acme', 'Globex', 'Initrode'])
 })
 
+test('the time for a long word does not grow with its square', () => {
+  const base = begin()
+  const word = '1'.repeat(300_000)
+  const edit = open('ben', first, base).change(({ rows }) => rows.at(0).name.set(word))
+  const schema = releases['another list']
+  expect(JSON.stringify(convert(schema, [...base, ...migrate(schema, base)], [edit]).doc).split(word)).toHaveLength(3)
+})
+
 test('edits are converted once', () => {
   const { history, edits, made } = meet(releases['rich text'], ({ notes }) => notes.append('!'))
   expect(made).toHaveLength(1)
