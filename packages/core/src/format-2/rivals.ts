@@ -311,7 +311,7 @@ export class Rivals {
     return units
   }
 
-  /** Runs `read` on the text without covering. Nobody is told of the difference. */
+  /** Runs `read` on the text without covering, and emits no patches. */
   uncovered(read: () => void): void {
     const text = this.#text
     const { site } = text[$.place]
@@ -350,7 +350,7 @@ export class Rivals {
     }
   }
 
-  /** Returns the content of covered ids, which are then no longer covered. */
+  /** Uncovers ids, and returns their content. */
   #take({ first, count }: Range): string {
     let content = ''
     for (let unit = first; unit < first + count; unit += 1) {

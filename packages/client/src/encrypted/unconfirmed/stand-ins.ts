@@ -18,7 +18,7 @@ export interface StandInParts<S extends FieldSpecs> {
 
 const isSeed = ({ header }: ChangeRecord): boolean => isSeedActor(header.actor)
 
-/** Returns undefined without a key, or if an earlier release has written a snapshot with the lost content. */
+/** Returns undefined without a key, or if a snapshot among the envelopes has the lost content. */
 export function sealStandIns<S extends FieldSpecs>(
   { options, carrier, inbox, outbox, plaintext }: StandInParts<S>,
   { changes, draft, standIns }: Loss<CarrierFields>,
@@ -32,7 +32,7 @@ export function sealStandIns<S extends FieldSpecs>(
     .filter(({ record }) => !isSeed(record))
     .map(({ record, isLost }) => ({ bytes: record.bytes, isLost }))
   if (edits.every(({ isLost }) => isLost)) return []
-  // The initial content travels with the first edit, whoever makes it.
+  // A seed is sent with the first edit, so the surviving edits need that of a lost one.
   const seed = inner.find(({ record, isLost }) => isLost && isSeed(record))?.record
   const made = standIns(plaintext.doc, edits, options.context.drawActorId()).flat()
   const records = [...(seed ? [seed] : []), ...made.map((bytes) => readChangeRecord(bytes))]
