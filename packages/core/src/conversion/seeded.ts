@@ -3,7 +3,7 @@ import { unnamed } from '../causality/reserved-actors.ts'
 import { type Change, openChange } from '../document/change.ts'
 import { writtenFields } from '../document/change-fields.ts'
 import { withIdsOf } from '../document/migration-change.ts'
-import type { MigrationHost, MigrationPlan, Step, Upgraded } from '../document/migration-plan.ts'
+import type { ConversionHost, MigrationPlan, Step, Upgraded } from '../document/migration-plan.ts'
 import { inputOf, stepsOf } from '../document/migration-steps.ts'
 import { typeIn } from '../document/type-in.ts'
 import { refuse } from '../errors.ts'
@@ -45,12 +45,12 @@ function concerns({ convertible, fields }: MigrationPlan, names: readonly string
 /** Submits the next step of the server's document. Returns false if it has none, because this release is behind. */
 export async function advance<E>(
   plans: readonly MigrationPlan[],
-  host: MigrationHost<E>,
+  host: ConversionHost<E>,
   stored: Doc,
 ): Promise<boolean> {
   const warn = (cause: unknown): void => host.warn('a migration failed for deleted nodes', cause)
   const change = dueStep(plans, stored)?.change(inputOf(stored), host.types, warn)
-  if (change) await host.submit(change)
+  if (change) await host.submit(change, true)
   return change !== undefined
 }
 

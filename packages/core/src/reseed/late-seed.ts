@@ -20,7 +20,7 @@ export function lateSeed(seed: Pick<Seed, 'change'>): MigrationPlan {
 }
 
 /** Returns the part of a seed whose root fields are empty in a document. It keeps the dots of the others. */
-export function seedFor(doc: Pick<StepInput, 'find' | 'incarnation'>, seed: Uint8Array): Uint8Array {
+export function seedFor(doc: Pick<StepInput, 'find'>, seed: Uint8Array): Uint8Array {
   const change = openChange(seed)
   const { bytes, payloadAt } = change
   const kept: Uint8Array[] = []
@@ -32,5 +32,5 @@ export function seedFor(doc: Pick<StepInput, 'find' | 'incarnation'>, seed: Uint
   writer.varint(kept.length)
   for (const field of kept) writer.append(field)
   const part = { ...change, bytes: writer.finish() }
-  return changeBy(contentActor(part), part, doc.incarnation)
+  return changeBy(contentActor(part), part, change.header.incarnation)
 }

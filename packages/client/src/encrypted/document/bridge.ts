@@ -49,7 +49,7 @@ export class Bridge<S extends FieldSpecs> {
   readonly outbox: Outbox
   readonly plaintext: Plaintext<S>
   readonly passes: Passes<S> = new Passes(this)
-  readonly dispatch: Dispatch = new Dispatch(this)
+  readonly dispatch: Dispatch<S> = new Dispatch(this)
   readonly intake: Intake<S>
   readonly edits: Edits<S>
   readonly compactor: Compactor<S> = new Compactor(this)
@@ -104,6 +104,7 @@ export class Bridge<S extends FieldSpecs> {
       firstRead: this.until(() => this.#hasRead),
       maySend: () => this.dispatch.maySend(),
       withholds: () => this.dispatch.withholds,
+      convert: (obstacle) => options.convert?.((this.dispatch.obstacle as typeof obstacle) ?? obstacle),
       type: 'doc',
       types: undefined,
       seed: undefined,

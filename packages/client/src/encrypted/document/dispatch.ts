@@ -5,6 +5,9 @@
  * A **draft** is an unsent envelope under the person's own key. If the document turns out to have a key log, the
  * draft is sealed again for its members.
  */
+import type { FieldSpecs } from '@joinery/core'
+import type { BareDoc } from '@joinery/core/internal'
+import type { SessionRefusal } from '@joinery/sync'
 import type { Listeners } from '../../common/listeners.ts'
 import type { DocReplica } from '../../local/storage-provider.ts'
 import type { CarrierFields } from '../content/carrier.ts'
@@ -16,11 +19,13 @@ import type { Membership } from '../keys/membership.ts'
 import type { EncryptionState } from '../types.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
+import type { Unmerged } from './reseed.ts'
 
-interface DispatchParts {
+interface DispatchParts<S extends FieldSpecs> {
   readonly keyring: Keyring
   readonly carrier: DocReplica<CarrierFields>
   readonly inbox: Inbox
+  readonly intake: { readonly unmerged: Unmerged<S> | undefined }
   readonly outbox: Outbox
   readonly membership: Membership | undefined
   readonly state: EncryptionState
@@ -30,15 +35,16 @@ interface DispatchParts {
   report(error: Error): void
 }
 
-export class Dispatch {
-  readonly #bridge: DispatchParts
+export class Dispatch<S extends FieldSpecs> {
+  readonly #bridge: DispatchParts<S>
   /** Whether the device has read the person's identity and the key log since the carrier became live. */
   #progress: 'behind' | Promise<void> | 'current' = 'behind'
   /** The membership for which the device's envelopes were last reviewed. */
   #reviewed: Membership | undefined
   #wasRefused = false
+  #unmerged: (Unmerged<S> & { readonly refusal: SessionRefusal | undefined }) | undefined
 
-  constructor(bridge: DispatchParts) {
+  constructor(bridge: DispatchParts<S>) {
     this.#bridge = bridge
   }
 
@@ -69,14 +75,20 @@ export class Dispatch {
     return isOwner && membership.needsRenewal && keyring.state === 'ready' ? membership.ownSealer : undefined
   }
 
+  /** The stored document, if the carrier is refused because the drafts wait for a migration. */
+  get obstacle(): BareDoc<S> | undefined {
+    return this.#unmerged?.refusal === this.#bridge.carrier.state?.remote?.refusal ? this.#unmerged?.stored : undefined
+  }
+
   /** Called when the carrier or the document may have changed. */
   update(): void {
-    const { carrier, isClosed } = this.#bridge
+    const { carrier, intake, isClosed } = this.#bridge
     if (isClosed) return
     if (!carrier.isLive) this.#progress = 'behind'
     else if (this.#progress === 'behind') this.#catchUp()
     if (this.#progress !== 'current') return
-    this.#sealAgain()
+    if (intake.unmerged) this.#refuse(intake.unmerged)
+    else this.#sealAgain()
     if (!this.#wasRefused || !this.#isOpen) return
     this.#wasRefused = false
     carrier.state?.remote?.send()
@@ -109,6 +121,13 @@ export class Dispatch {
         bridge.changed.emit()
       })
     this.#progress = attempt
+  }
+
+  /** The carrier reacts as to the server's refusal: it has the stored document migrated, or asks the application. */
+  #refuse(unmerged: Unmerged<S>): void {
+    const remote = this.#bridge.carrier.state?.remote
+    remote?.fail(unmerged.code, unmerged.message)
+    this.#unmerged = { ...unmerged, refusal: remote?.refusal }
   }
 
   /** Replaces the device's envelopes that count only here: drafts, and those that it signed with a replaced key. */

@@ -4,6 +4,7 @@ import type { ReplicaOptions } from '../../document/context.ts'
 import type { DocReplica } from '../../local/storage-provider.ts'
 import type { CarrierFields } from '../content/carrier.ts'
 import { type Inspected, isAccepted, type Opened } from '../content/inspect.ts'
+import type { Part } from '../content/parts.ts'
 import { includes, replay, versionBefore } from '../content/replay.ts'
 import { digest } from '../crypto/symmetric.ts'
 import type { Keyring } from '../identity/keyring.ts'
@@ -16,7 +17,7 @@ import type { Inbox, Reading } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
 import type { Plaintext } from './plaintext.ts'
 import type { Refusals } from './refusals.ts'
-import { onStoredSeed } from './reseed.ts'
+import { hasSeed, onStoredSeed, type Unmerged } from './reseed.ts'
 
 interface IntakeParts<S extends FieldSpecs> {
   readonly options: ReplicaOptions<S>
@@ -28,7 +29,7 @@ interface IntakeParts<S extends FieldSpecs> {
   readonly compactor: Compactor<S>
   readonly refusals: Refusals<S>
   readonly edits: Edits<S>
-  readonly dispatch: Pick<Dispatch, 'draftSealer'>
+  readonly dispatch: Pick<Dispatch<S>, 'draftSealer'>
   readonly membership: Membership | undefined
   readonly unconfirmed: object | undefined
   inBackground(task: Promise<unknown>): void
@@ -38,6 +39,8 @@ interface IntakeParts<S extends FieldSpecs> {
 export class Intake<S extends FieldSpecs> {
   /** The number of envelopes that have disappeared without being replaced. */
   removed = 0
+  /** Set while the drafts have another seed, and cannot be repeated on the stored one. */
+  unmerged: Unmerged<S> | undefined
   readonly #actors: ActorRecord
   /** The carrier's actor when the document was built. The right to the document's actor goes with it. */
   #carrierActor: ActorId | undefined
@@ -77,27 +80,44 @@ export class Intake<S extends FieldSpecs> {
     if (before !== this.#bridge.membership) this.#bridge.inBackground(this.#bridge.savePin())
 
     const isFilled = plaintext.isBlank && (added.length > 0 || inbox.state !== stateBefore)
+    const wasUnmerged = !!this.unmerged
     const reseeded = this.#reseed()
+    const isOtherContent = isGivenUp || isFilled || wasUnmerged !== !!this.unmerged
     if (reseeded || isOtherLog) this.#rebuild(reseeded ?? added)
-    else if (isGivenUp || isFilled || this.#carrierActor !== carrier.doc.actor.id) this.#rebuild()
-    else plaintext.apply(added.map(({ part }) => part))
+    else if (isOtherContent || this.#carrierActor !== carrier.doc.actor.id) this.#rebuild()
+    else plaintext.apply(this.#shownOf(added))
     this.#nameIncarnation()
   }
 
   /** Returns the envelopes to show, if the drafts had another seed and have been replaced. */
   #reseed(): Opened[] | undefined {
-    const { dispatch, edits, inbox, membership, options, outbox } = this.#bridge
+    const { carrier, dispatch, edits, inbox, membership, options, outbox, refusals } = this.#bridge
+    this.unmerged = undefined
     if (inbox.drafts.size === 0 || inbox.state !== 'ready' || dispatch.draftSealer) return undefined
-    if (membership?.self?.role === 'reader' || outbox.unsealed.length > 0 || inbox.unsent.size > inbox.drafts.size)
-      return undefined
-    const { drafts = [], others = [] } = Object.groupBy(inbox.accepted, ({ id }) =>
-      inbox.drafts.has(id) ? 'drafts' : 'others',
+    // Others may have seen a seed that is not a draft.
+    const isUnseen = inbox.accepted.some((envelope) => inbox.drafts.has(envelope.id) && hasSeed(envelope))
+    if (!isUnseen || membership?.self?.role === 'reader') return undefined
+    outbox.flush()
+    const { own = [], stored = [] } = Object.groupBy(inbox.accepted, ({ id }) =>
+      inbox.unsent.has(id) ? 'own' : 'stored',
     )
-    const part = onStoredSeed(options, edits.seed, drafts, others)
-    if (!part) return undefined
-    for (const { id } of drafts) inbox.disown(id)
-    outbox.write(part, drafts)
-    return inbox.accepted.filter((envelope) => !drafts.includes(envelope))
+    const { incarnation } = carrier.doc
+    const outcome = onStoredSeed(options, { seed: edits.seed, incarnation, edits: own, stored })
+    if (!outcome || 'code' in outcome) {
+      this.unmerged = outcome
+      return undefined
+    }
+    const unconverted = outcome.unconverted.map((edit) => refusals.seal(edit))
+    if (unconverted.length > 0 && carrier.stash) this.#bridge.inBackground(carrier.stash(unconverted))
+    for (const { id } of own) inbox.disown(id)
+    outbox.write(outcome.part, own)
+    return inbox.accepted.filter((envelope) => !own.includes(envelope))
+  }
+
+  /** Stored content is hidden while the drafts are unmerged, so that further edits can be repeated with them. */
+  #shownOf(envelopes: readonly Opened[]): Part[] {
+    const { unsent } = this.#bridge.inbox
+    return envelopes.filter(({ id }) => !this.unmerged || unsent.has(id)).map(({ part }) => part)
   }
 
   /** Whether the log does not continue the one followed so far, so that the content shown must not move into it. */
@@ -164,7 +184,7 @@ export class Intake<S extends FieldSpecs> {
   #rebuild(only?: readonly Opened[]): void {
     const { carrier, edits, inbox, options, outbox, plaintext } = this.#bridge
     outbox.flush()
-    const parts = (only ?? inbox.accepted).map(({ part }) => part)
+    const parts = this.#shownOf(only ?? inbox.accepted)
     const isComplete = inbox.state === 'ready' && parts.length + inbox.count('marker') === inbox.envelopes.size
     plaintext.rebuild(parts, isComplete ? edits.seed : undefined, this.#actors.lastDot(carrier.doc))
     this.#carrierActor = carrier.doc.actor.id
