@@ -299,7 +299,9 @@ export class Bridge<S extends FieldSpecs> {
   }
 
   #onCarrierEvent(event: LiveDocEvent): void {
-    if (event.origin === 'reset' && this.passes.isStarted) this.outbox.isHeld = true
+    // A held edit would not survive a crash of the page, so a reset that keeps every envelope holds none.
+    if (event.origin === 'reset' && this.passes.isStarted && !this.inbox.isWithin(this.carrier.doc))
+      this.outbox.isHeld = true
     this.inbox.note(event)
     this.passes.readSoon()
   }

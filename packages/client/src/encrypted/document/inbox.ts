@@ -87,6 +87,11 @@ export class Inbox {
     return parts.flatMap((part) => (part?.kind === 'changes' ? part.records : []))
   }
 
+  /** Whether a carrier has all envelopes that were read. */
+  isWithin({ root }: CarrierDoc): boolean {
+    return this.envelopes.values().every(({ id, text }) => envelopeAt(root, id) === text)
+  }
+
   count(verdict: Inspected['verdict']): number {
     return this.#counts.get(verdict) ?? 0
   }
