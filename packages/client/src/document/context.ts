@@ -21,7 +21,8 @@ import type { DocReplica, OpenStorage, Shelf, Tabs, WriteAhead } from '../local/
 /** Translates between a document and what the server or the device stores of it. */
 export interface ContentCipher {
   history(read: (query: HistoryQuery) => Promise<HistoryPage>, query: HistoryQuery): Promise<HistoryPage>
-  snapshot(stored: Uint8Array): Promise<Uint8Array>
+  /** @param isCopy whether it is to be merged, so that the edits of removed members must not count. */
+  snapshot(stored: Uint8Array, isCopy?: true): Promise<Uint8Array>
   /** @param isHeld whether the migration was computed without the unsent edits, which the server refuses. */
   migration(plain: Uint8Array, isHeld?: true): Promise<Uint8Array>
   unsent(): Promise<Unsent>

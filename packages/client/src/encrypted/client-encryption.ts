@@ -158,8 +158,8 @@ export class ClientEncryption {
       seal: (edit) => this.replicaOf(id).bridge.refusals.seal(edit),
       history: async (read, query) =>
         this.#isShownPlain(id) ? read(query) : (await loadOnline()).decryptHistory(this.replicaOf(id), read, query),
-      snapshot: async (bytes) =>
-        this.#isShownPlain(id) ? bytes : (await loadOnline()).decryptVersion(this.replicaOf(id), bytes),
+      snapshot: async (bytes, isCopy) =>
+        this.#isShownPlain(id) ? bytes : (await loadOnline()).decryptVersion(this.replicaOf(id), bytes, isCopy),
       stored: () => {
         const { bridge, plain } = this.replicaOf(id)
         return { isOpaque: plain.doc === undefined, replica: bridge.carrier, read: () => bridge.read() }

@@ -107,7 +107,7 @@ function hostOf(
     send,
     stored: () => (cipher()?.stored().replica ?? replica) as StoredCopy,
     download: () => withCredentials(context, (options) => downloadDocument(id, options)),
-    decrypt: async (snapshot) => cipher()?.snapshot(snapshot) ?? snapshot,
+    decrypt: async (snapshot) => cipher()?.snapshot(snapshot, true) ?? snapshot,
     encrypt: (change) => encrypt(change, true),
     stash: (edit) => void replica.stash?.([cipher()?.seal(edit) ?? edit]),
   }

@@ -12,6 +12,7 @@ import {
 } from '../content/carrier.ts'
 import { type Inspected, inspect, type Opened } from '../content/inspect.ts'
 import type { Part } from '../content/parts.ts'
+import { includesPart } from '../content/replay.ts'
 import type { Bridge } from '../document/bridge.ts'
 import { Plaintext } from '../document/plaintext.ts'
 import { REASONS } from '../document/status.ts'
@@ -41,13 +42,18 @@ export class Past {
   readonly #envelopes: Inspected[] = []
   readonly #authors = new Map<Part, string | undefined>()
   readonly #edits: Edit[] = []
+  /** Whether an envelope of a former writer was left out. */
+  #hasRejected = false
 
-  /** @param bytes a snapshot of the carrier, or undefined for the time before its first version. */
-  static async load({ loaded, bridge }: Replica, bytes: Uint8Array | undefined): Promise<Past> {
+  /**
+   * @param bytes a snapshot of the carrier, or undefined for the time before its first version.
+   * @param isCopy whether it is to be merged. It then lacks the edits of former writers that the document lacks.
+   */
+  static async load({ loaded, bridge }: Replica, bytes: Uint8Array | undefined, isCopy = false): Promise<Past> {
     await loaded
     await bridge.read()
     const past = new Past(bridge, bytes)
-    past.#plaintext.rebuild(await past.#open(envelopeIds(past.#carrier.root)), undefined, undefined)
+    past.#plaintext.rebuild(await past.#open(envelopeIds(past.#carrier.root), isCopy), undefined, undefined)
     return past
   }
 
@@ -83,7 +89,7 @@ export class Past {
     const known = this.#bridge.carrier.doc.root[KEYS]
     if (!this.#carrier.root[KEYS].keys().every((key) => known.has(key)))
       fail('ENCRYPTION_NO_HISTORY', 'the keys of this version have not reached this device yet')
-    if (waiting.length > 0 || (isBlank && this.#envelopes.length > 0))
+    if (!this.#hasRejected && (waiting.length > 0 || (isBlank && this.#envelopes.length > 0)))
       fail('ENCRYPTION_NO_HISTORY', 'this version has content that is missing, damaged or under an unknown key')
     return readableSnapshot(doc)
   }
@@ -97,8 +103,8 @@ export class Past {
     return this.#envelopes.some((each) => each.verdict === 'withheld' && rankOf(each) >= latest)
   }
 
-  async #open(ids: readonly string[]): Promise<Part[]> {
-    const [{ inbox, keyring }, membership] = [this.#bridge, this.#membership]
+  async #open(ids: readonly string[], isCopy = false): Promise<Part[]> {
+    const [{ inbox, keyring, plaintext }, membership] = [this.#bridge, this.#membership]
     const opening = ids.flatMap((id) => {
       const text = envelopeAt(this.#carrier.root, id)
       return text === undefined ? [] : inspect(membership, text, { earlier: inbox.envelopes.get(id) })
@@ -107,6 +113,10 @@ export class Past {
     for (const envelope of await Promise.all(opening)) {
       this.#envelopes.push(envelope)
       if (!counts(envelope)) continue
+      if (isCopy && envelope.verdict === 'unauthorized' && !includesPart(plaintext.known, envelope.part)) {
+        this.#hasRejected = true
+        continue
+      }
       this.#authors.set(envelope.part, membership.head ? membership.nameOf(envelope.sender) : keyring.device?.who)
       parts.push(envelope.part)
     }

@@ -11,8 +11,8 @@ type Read = (query: HistoryQuery) => Promise<HistoryPage>
 type Run = [Edit, ...Edit[]]
 
 /** Decrypts a snapshot of the carrier. */
-export async function decryptVersion(replica: Replica, stored: Uint8Array): Promise<Uint8Array> {
-  return (await Past.load(replica, stored)).snapshot()
+export async function decryptVersion(replica: Replica, stored: Uint8Array, isCopy?: true): Promise<Uint8Array> {
+  return (await Past.load(replica, stored, isCopy)).snapshot()
 }
 
 /** Skips pages that have nothing to show, such as those with only compaction and key log entries. */
