@@ -9,7 +9,8 @@ export function isMigratedFurther(one: VersionVector, other: VersionVector): boo
   return isFurther && closedLevel({ version: () => one }) > 0
 }
 
-const hasOwnEdits = (one: VersionVector, other: VersionVector): boolean =>
+/** Whether one copy has changes of clients or servers that the other lacks. */
+export const hasOwnEdits = (one: VersionVector, other: VersionVector): boolean =>
   [...one.entries()].some(([actor, last]) => !isReservedActor(actor) && last > other.get(actor))
 
 /** Whether one of the copies may have edits that a migration of the other has not seen. */

@@ -15,6 +15,7 @@ import {
   type Store,
 } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'
+import { documentAttributes } from './attributes.ts'
 import { nameAuthors } from './author.ts'
 import { CatchUps } from './catch-up.ts'
 import { Inbox, type InboxOptions } from './inbox.ts'
@@ -155,12 +156,14 @@ export class LiveDocument implements HostedDocument {
 
   /** Advances the feed. If any client holds lost changes, all clients must resubscribe to check for conflicts. */
   #skipTo(version: number): void {
-    if (!this.lacking.isEmpty) {
-      this.lacking.clear()
-      this.feed.end('unavailable', 'the document may conflict with lost changes: subscribe again')
-      this.values = undefined
-    }
+    if (!this.lacking.isEmpty) this.#resubscribe()
     this.feed.jump(version)
+  }
+
+  #resubscribe(): void {
+    this.lacking.clear()
+    this.feed.end('unavailable', 'the document may conflict with lost changes: subscribe again')
+    this.values = undefined
   }
 
   #end(version: number): void {
@@ -187,6 +190,9 @@ export class LiveDocument implements HostedDocument {
     const { version, incarnation, deleted } = head
     if (!deleted) this.access.update(head)
     if (version === this.feed.head) return
+    const { repairedAt, lossAt } = documentAttributes(head)
+    // Subscribers may have changes that the repair has dropped.
+    if (repairedAt !== undefined && repairedAt === lossAt && repairedAt >= this.feed.head) this.#resubscribe()
     if (this.incarnation !== '' && (deleted || incarnation !== this.incarnation)) this.#end(version)
     else this.#skipTo(version)
     this.incarnation = deleted ? '' : incarnation

@@ -1,7 +1,7 @@
 /**
  * Keeps a copy with lost changes from merging with the server's if their migrations differ. If both have run one with
- * different results, merging would duplicate data: the server's wins, and the client sets its copy aside. If only one
- * has run it, an owner's device converts the edits of the other (`core/src/conversion/DESIGN.md`).
+ * different results, merging would duplicate data: the client sets its copy aside, unless nobody has built on the
+ * server's. If only one has run it, an owner's device converts the edits of the other.
  */
 import {
   type ActorId,
@@ -26,6 +26,13 @@ export function hasRivalMigration(doc: Doc, authors: readonly ActorId[]): boolea
   if (lacking.length === 0) return false
   const taken = new Set([...doc.version().entries()].map(([actor]) => replicaOf(actor)))
   return lacking.some((actor) => taken.has(replicaOf(actor)))
+}
+
+/** Returns the migrations of a document that a copy has with a different result. */
+export function rivalsOf(doc: Doc, copy: VersionVector): ActorId[] {
+  const names = new Set(copy.entries().flatMap(([actor]) => (doc.known(actor) === 0 ? [replicaOf(actor)] : [])))
+  const isRival = (actor: ActorId): boolean => isMigrationActor(actor) && names.has(replicaOf(actor))
+  return [...doc.version().entries()].map(([actor]) => actor).filter(isRival)
 }
 
 /** Returns the migration actors in a client's version vector. Clients that send a position have no lost migrations. */

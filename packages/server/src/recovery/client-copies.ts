@@ -10,9 +10,11 @@ import type { LiveDocument } from '../documents/live-document.ts'
 import type { Losses, Opening } from '../documents/losses.ts'
 import { isDiverged, versionOf } from '../documents/lost-migrations.ts'
 import { denial } from '../permissions/permission.ts'
+import { roleToRecover } from '../permissions/rights.ts'
 import { conditionOf, hasReceived } from './condition.ts'
 import { LossReports } from './loss-reports.ts'
 import { whenBack } from './lost-changes.ts'
+import { UnusedMigrations } from './unused-migrations.ts'
 
 /** A reserved incarnation, sent to a client to make it set its copy aside. No real document uses it. */
 const MIGRATED_AGAIN = 'joinery:migrated-again'
@@ -21,10 +23,12 @@ const UNCONVERTED = 'the server has lost changes that only the latest release ca
 export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'compare'> {
   readonly #parts: ServiceParts
   readonly #reports: LossReports
+  readonly #unused: UnusedMigrations
 
   constructor(parts: ServiceParts) {
     this.#parts = parts
     this.#reports = new LossReports(parts.onWarning)
+    this.#unused = new UnusedMigrations(parts)
   }
 
   get #storeId(): string {
@@ -67,6 +71,7 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
       case 'lost-changes':
         return this.#askFor(document, opening, condition.role)
       case 'migrated-again':
+        await this.#makeWayFor(opening)
         this.#reports.report(key, { what: 'a migration', principal })
         return { ...UNKNOWN, isLost: true, unmergeableAs: MIGRATED_AGAIN }
       case 'lost-incarnation':
@@ -76,6 +81,19 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
       case 'unknown-incarnation':
         return {}
     }
+  }
+
+  /** Throws `SessionRefusal` if the copy's migration can take the place of the document's. */
+  async #makeWayFor({ found, from, key, principal, permission }: Opening): Promise<void> {
+    if (from.by !== 'vector') return
+    const unused = await this.#unused.find(found?.opened ?? (await found?.load()), versionOf(from))
+    if (!unused) return
+    if (denial(permission, roleToRecover(true)) !== undefined) {
+      this.#reports.report(key, { what: 'changes', principal, owns: from.owns })
+      throw new SessionRefusal('missing_dependencies', LACKING)
+    }
+    if (!(await found?.isBehind())) await this.#unused.withdraw(unused)
+    throw new SessionRefusal('unavailable', 'you can now restore the lost changes: subscribe again')
   }
 
   /**
@@ -93,7 +111,8 @@ export class ClientCopies implements Pick<Losses, 'denied' | 'unmergeable' | 'co
     const { doc } = found?.opened ?? (await found?.load()) ?? {}
     const [copy, stored] = [versionOf(from), doc?.version() ?? new VersionVector()]
     const refusal = doc && refusalOf(copy, stored, mayRecover)
-    if ((await found?.isBehind()) || (mayRecover && !refusal && !document.recovery.begin(scheduler.nowMs()))) {
+    const mustWait = (await found?.isBehind()) || this.#unused.isWithdrawnFrom(copy)
+    if (mustWait || (mayRecover && !refusal && !document.recovery.begin(scheduler.nowMs()))) {
       const { retryAfterMs } = sessionLimits
       throw new SessionRefusal('rate_limited', 'another client is restoring changes that the server lost', {
         retryAfterMs,

@@ -51,10 +51,22 @@ export interface Repair {
   readonly knownVersion?: number | undefined
 }
 
+type Repaired = Pick<Remains, 'key' | 'head' | 'tombstone' | 'isTombstoneLost' | 'lastLost' | 'version'>
+
 /** Repairs a document and returns its new head, or undefined if too little data survives. Propagates store errors. */
 export async function repair(store: Store, remains: Remains, how: Repair): Promise<DocumentHead | undefined> {
   const { content } = how
-  if (content === undefined) return isDeleted(remains) ? repairDeleted(store, remains, how) : undefined
+  if (content !== undefined) return replaceContent(store, remains, { ...how, content })
+  return isDeleted(remains) ? repairDeleted(store, remains, how) : undefined
+}
+
+/** Gives a document other content, and drops its history up to `lastLost`. */
+export async function replaceContent(
+  store: Store,
+  remains: Repaired,
+  how: Repair & { readonly content: NonNullable<Repair['content']> },
+): Promise<DocumentHead> {
+  const { content } = how
   const { key, head = how.knownHead, lastLost } = remains
   const repairedAt = head?.version ?? Math.max(remains.version, how.knownVersion ?? 0)
   const described =
@@ -117,7 +129,7 @@ function logEntry({ key, version, incarnation }: DocumentHead, { change, attribu
 }
 
 /** Returns attributes that block access to the document, as after a restore, until a tenant-wide owner reopens it. */
-function closedAttributes({ tombstone }: Remains, doc: Doc): DocumentAttributes {
+function closedAttributes({ tombstone }: Repaired, doc: Doc): DocumentAttributes {
   return { type: typeOf(doc), base: tombstone?.version ?? 0, access: CLOSED, suspended: CLOSED }
 }
 

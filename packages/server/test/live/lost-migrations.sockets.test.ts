@@ -66,6 +66,19 @@ describe.each(['new id', 'same id'] as const)('after a restore with the %s', (ho
     expect(await stored(site)).toBe('hello cid ben')
   })
 
+  it('another migration that nobody has built on gives way to the lost one', async () => {
+    const site = await migratedAfterBackup('owner', 'goodbye')
+    await site.restore(how)
+    const cid = await open(site, 'cid')
+    await cid.doc.loaded
+    expect(cid.shown()).toBe('hello')
+    const ben = await open(site, 'ben')
+    await expect.poll(() => stored(site)).toBe('goodbye ben')
+    await expect.poll(cid.shown).toBe('goodbye ben')
+    expect(ben.aside()).toEqual([])
+    expect(cid.aside()).toEqual([{ notes: 'hello' }])
+  })
+
   it('the same migration of the same state merges', async () => {
     const site = await migratedAfterBackup('owner')
     await site.restore(how)
