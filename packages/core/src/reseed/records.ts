@@ -1,4 +1,5 @@
 /** Pairs the records of lists, maps, graphs and trees, and offers those that the stored document lacks. */
+import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Holder, hiddenChild } from '../format-2/hidden-undo.ts'
 import * as $ from '../kernel/members.ts'
@@ -95,13 +96,19 @@ export function compareTrees({ own, edited, stored }: Versions<Tree>, grafting: 
   // Nodes with chosen ids are found by these.
   const itemsOf = (tree: Tree): Item[] =>
     nodesOf(tree).flatMap(({ id }) => (names.isMade(id) || !own.has(id) ? itemOf(id, contentOf(tree, id)) : []))
-  for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id), names)) names.pair(a.id, b.id)
+  // A chosen id does not show who has made a node, but its position does, until somebody moves it.
+  const isMade = (id: string): boolean => {
+    const slot = own.has(id) ? 0 : stored[$.shape].get(id)?.slot
+    return names.isMade(id) || (!!slot && names.isAuthor(stored[$.place].site.actors.id(dotActor(slot))))
+  }
+  const origin = { ...names, isMade }
+  for (const [a, b] of match(itemsOf(own), itemsOf(stored), (id) => !!edited?.has(id), origin)) names.pair(a.id, b.id)
   // A deleted node is restored instead of copied, or undoing its deletion would show it twice.
   const missing = itemsOf(own).filter(({ id }) => !stored.has(names.rename(id)))
   const deleted = [...stored[$.shape].all()].flatMap(({ id, shows }) =>
-    !shows && names.isMade(id) ? itemOf(id, stored[$.childAt](id) as Target | undefined) : [],
+    !shows && isMade(id) ? itemOf(id, stored[$.childAt](id) as Target | undefined) : [],
   )
-  for (const [a, b] of match(missing, deleted, () => false, names)) names.pair(a.id, b.id)
+  for (const [a, b] of match(missing, deleted, () => false, origin)) names.pair(a.id, b.id)
   grafting.isUnrelated &&=
     nodesOf(stored).some(({ id }) => isSeeded(id)) && !nodesOf(own).some(({ id }) => stored.has(names.rename(id)))
   const grafts = new Map<TreeNode | undefined, Graft>()

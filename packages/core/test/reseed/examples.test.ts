@@ -5,7 +5,7 @@ import { defineSchema, type Fields, graph, json, list, lww, richText, struct, te
 import { isSeeded } from '../../src/reseed/names.ts'
 import type { MatchedWrite } from '../../src/rich/block-writer.ts'
 import { shortName } from '../../src/types/new-ids.ts'
-import { reseeded } from './support.ts'
+import { type Beginning, reseeded } from './support.ts'
 
 const named = struct({ name: lww<string>() })
 const schema = defineSchema({
@@ -82,6 +82,16 @@ describe('nodes', () => {
     const { merged } = reseeded(schema, [pages('Ideas', 'Work'), ...others], [pages('Work', 'Home'), edit])
     const outline = merged.toJSON().pages?.map((page) => [page, ...page.children].map(({ name }) => name).join(' '))
     expect(outline?.join('; ')).toBe(expected)
+  })
+
+  test('a deletion removes the page to which the stored seed has given an id, but none that a person has created', () => {
+    const named = (id: string) => (root: Root) => void root.pages.create({ name: 'Work' }, { id })
+    const left = (...stored: Beginning<typeof schema.fields>) =>
+      reseeded(schema, stored, [pages('Work'), remove])
+        .merged.toJSON()
+        .pages?.map(({ name }) => name) ?? []
+    expect(left(named('work'))).toEqual([])
+    expect(left(pages('Ideas'), named('work'))).toEqual(['Ideas', 'Work'])
   })
 
   test('an edit restores a deleted page instead of copying it', () => {
