@@ -2,7 +2,6 @@
 import type { ActorId } from '../causality/actor.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import { gapsOf } from '../diff/gaps.ts'
-import { unmoved } from '../diff/order.ts'
 import { uniqueKeys } from '../diff/sequence.ts'
 import { refuse } from '../errors.ts'
 import { ascendingPairs, type Item, match, type Origin } from '../reseed/match.ts'
@@ -73,8 +72,11 @@ export class Counterparts implements Origin {
     return a !== b
   }
 
-  relate<I extends Item>(before: readonly I[], after: readonly I[], stored: readonly I[]): Correspondence<I> {
+  /** @param deleted the deleted nodes, if the stored records are those of a tree. */
+  relate<I extends Item>(before: I[], after: I[], stored: I[], deleted?: I[]): Correspondence<I> {
     const targets = this.#pair(before, stored)
+    const missing = deleted?.length ? before.filter((item) => !targets.has(item)) : []
+    for (const [item, target] of this.#pair(missing, deleted ?? [])) targets.set(item, target)
     const differs = (a: I, b: I | undefined): boolean => !!b && this.withoutIds(a.value) !== this.withoutIds(b.value)
     const isEdited = (item: I): boolean => differs(item, targets.get(item))
     const { sources, unsure } = this.#pairRuns(after, before, isEdited)
@@ -84,7 +86,7 @@ export class Counterparts implements Origin {
       const source = sources.get(item)
       const target = source ? targets.get(source) : byId.get(item.id)
       if (target) for (const { id } of [item, source ?? item]) this.name(id, target.id)
-      else if (this.hasTrialId(item.id) && differs(item, source)) lost.push(item)
+      else if ((deleted || this.hasTrialId(item.id)) && differs(item, source)) lost.push(item)
       if (target || !source) kept.push({ after: item, before: source, stored: target })
     }
     const taken = new Set(sources.values())
@@ -138,12 +140,4 @@ export class Counterparts implements Origin {
     const [earlier, later] = [attempt('earlier'), attempt('later')]
     return later[0].size + later[1].size > earlier[0].size + earlier[1].size ? later : earlier
   }
-}
-
-/** Returns those of some siblings that the edits have not moved. @param order the siblings before the edits. */
-export function inPlace<I extends Item>(siblings: readonly Counterpart<I>[], order: readonly string[]): Set<I> {
-  const indices = new Map<string | undefined, number>(order.map((id, index) => [id, index]))
-  const origins = siblings.map(({ before }) => indices.get(before?.id))
-  const still = unmoved(origins.map((from) => (from === undefined ? undefined : { from })))
-  return new Set(still.map((index) => (siblings[index] as Counterpart<I>).after))
 }

@@ -2,17 +2,11 @@
 import { readableSnapshot } from '../document/bare-doc.ts'
 import type { Patch } from '../kernel/patch.ts'
 import type { Target } from '../kernel/repetition.ts'
-import { WritesSince } from '../repeat/writes.ts'
 import { Counterparts } from './counterparts.ts'
+import { type Edits, EditTimes } from './edit-times.ts'
+import { Inputs } from './inputs.ts'
 import { Merge } from './merge.ts'
 import type { Convertible, Doc, Trial } from './trial.ts'
-
-export interface Edits {
-  readonly base: readonly Uint8Array[]
-  /** Changes or snapshots that apply to `base`. */
-  readonly parts: readonly Uint8Array[]
-  readonly timeMicros: number
-}
 
 /** The parts of a difference that have no place in the real document. */
 export interface Omitted {
@@ -24,22 +18,24 @@ export interface Omitted {
  * Runs the migrations, and rethrows their errors.
  * @returns a function that writes the difference inside a change of `target`.
  */
-export function differenceOf(trial: Trial, { base, parts, timeMicros }: Edits): (target: Doc) => Omitted | undefined {
-  const old = trial.loadOld(base)
-  const seen = old.version()
+export function differenceOf(trial: Trial, edits: Edits): (target: Doc) => Omitted | undefined {
+  const old = trial.loadOld(edits.base)
   const before = trial.migrate(old)
-  for (const part of parts) old.apply(part)
+  for (const part of edits.parts) old.apply(part)
   // The real document has the edits too, beside the migration.
   before.apply(readableSnapshot(old))
-  const after = trial.migrate(old)
+  const inputs = new Inputs()
+  const after = trial.migrate(old, inputs)
 
-  const written = new WritesSince({
-    known: (actor) => (old.known(actor) > seen.get(actor) ? seen.get(actor) : Infinity),
+  let times: EditTimes | undefined
+  const { to: schema } = trial.migrations.at(-1) as Convertible
+  const merge = new Merge(schema, new Counterparts(trial), (...register) => {
+    times ??= new EditTimes(trial, edits, after, inputs)
+    return times.of(...register)
   })
-  const merge = new Merge((trial.migrations.at(-1) as Convertible).to, new Counterparts(trial), written)
   return (target) => {
     const [was, is, to] = [before, after, target].map((doc) => doc.find([])) as [Target, Target, Target]
-    merge.write({ before: was, after: is, stored: to, timeMicros })
+    merge.write({ before: was, after: is, stored: to })
     const { omitted } = merge
     return omitted[0] && { reason: omitted[0].reason, patches: omitted.map(({ patch }) => patch) }
   }

@@ -1,6 +1,7 @@
 /** Merges three versions of a text or rich text that share no ids, by replaying them as concurrent edits. */
 import type { ReplicaId } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
+import type { Text } from '../containers/text.ts'
 import type { TextContent } from '../containers/text-content.ts'
 import { rewriteText } from '../diff/text.ts'
 import { BareDoc } from '../document/bare-doc.ts'
@@ -13,6 +14,7 @@ import { bare, type FillingSpec, jsonBy, type Spec } from '../kernel/spec.ts'
 import * as tags from '../kernel/tags.ts'
 import { isSuggestion } from '../rich/names.ts'
 import { unconvertible } from './counterparts.ts'
+import { sharedChanges, writeShared } from './shared-changes.ts'
 
 type Value = JsonValue | undefined
 
@@ -28,8 +30,16 @@ export function mergeText({ before, after, stored }: Texts, spec: Spec): void {
   )
   if (isSame(base, mine)) return
   if (hasSuggestions(stored)) unconvertible('the text has suggestions')
-  write(stored, spec, isSame(base, theirs) ? mine : merged(spec, base, theirs, mine))
+  const isAlone = isSame(base, theirs)
+  const [was, is, to] = [before, after, stored].map(unitsOf)
+  const shared = !isAlone && was && to && sharedChanges(to, `${was}`, `${is ?? ''}`)
+  write(stored, spec, isAlone ? mine : merged(spec, base, theirs, mine))
+  if (shared) writeShared(to, shared)
 }
+
+/** Returns a plain text itself, and the characters of a rich text. */
+const unitsOf = (text: Container | undefined) =>
+  (text?.[$.tag] === tags.text ? text : text?.[$.find]?.('text', tags.text)) as Text | undefined
 
 function write(text: Container, spec: Spec, value: Value): void {
   if (spec.tag === tags.text) rewriteText(text as TextContent, 0, `${text.toJSON()}`, `${value ?? ''}`)

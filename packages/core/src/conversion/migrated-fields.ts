@@ -1,12 +1,11 @@
 /** Finds the root fields in which a migration would have treated an edit specially. */
 import type { Schema } from '../document/schema.ts'
-import type { Container } from '../kernel/container.ts'
+import type { Container, ContainerSite } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import type { Site } from '../kernel/site.ts'
 import type { Spec } from '../kernel/spec.ts'
 
 /** Gets the document that a migration's function reads and the one that it writes, before it runs. */
-export type Watch = (before: Site, after: Site) => void
+export type Watch = (before: ContainerSite, after: ContainerSite) => void
 
 /** Returns the old fields that the migration's function uses, or that the new schema lacks in whole or in part. */
 export function migratedFields(from: Schema, to: Schema, run: (watch: Watch) => void): string[] {

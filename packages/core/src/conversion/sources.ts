@@ -45,7 +45,7 @@ export class Sources {
 }
 
 /** Returns the id or key of the innermost record of a list, tree or map. */
-function recordAround(container: Container): string | undefined {
+export function recordAround(container: Container): string | undefined {
   const { parent, step } = container[$.place]
   if (!parent) return undefined
   return parent[$.tag] === tags.struct ? recordAround(parent) : (parent[$.stepName]?.(step) ?? `${step}`)

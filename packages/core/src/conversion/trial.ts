@@ -24,6 +24,12 @@ export interface Convertible {
   runAs(author: ReplicaId, snapshot: Uint8Array, types: TypeTable, watch: Watch): Uint8Array
 }
 
+interface Observers {
+  readonly watch?: Watch
+  /** Must apply the change. */
+  onMigration?(doc: Doc, change: Uint8Array): void
+}
+
 /** Names the author of a copy that never leaves the device. */
 export const scratch = (name: string): ReplicaId => `joinery:conversion:${name}` as ReplicaId
 
@@ -49,13 +55,16 @@ export class Trial {
   }
 
   /** Returns a migrated copy. Rethrows the errors of the migrations. */
-  migrate(old: Doc, onMigration = (doc: Doc, change: Uint8Array): unknown => doc.apply(change)): Doc {
+  migrate(old: Doc, { watch, onMigration = (doc, change) => doc.apply(change) }: Observers = {}): Doc {
     const first = readableSnapshot(old)
     const doc = loadParts([first], '', this.#types)
     for (const [i, { runAs }] of this.migrations.entries()) {
       const author = migrationReplica(`~trial${this.authors.length}`)
       this.authors.push(author)
-      const change = runAs(author, i === 0 ? first : doc.snapshot(), this.#types, this.sources.watch(author))
+      const change = runAs(author, i === 0 ? first : doc.snapshot(), this.#types, (...sites) => {
+        this.sources.watch(author)(...sites)
+        watch?.(...sites)
+      })
       onMigration(doc, storedMigration(openChange(change)).bytes)
     }
     return doc
@@ -64,8 +73,10 @@ export class Trial {
   /** Whether the migrations delete some of the old content. */
   deletesFrom(old: Doc): boolean {
     let deletes = false
-    this.migrate(old, (doc, change) => {
-      deletes ||= patchesOf(doc, [change]).some(({ type }) => type === 'delete' || type === 'unset')
+    this.migrate(old, {
+      onMigration: (doc, change) => {
+        deletes ||= patchesOf(doc, [change]).some(({ type }) => type === 'delete' || type === 'unset')
+      },
     })
     return deletes
   }

@@ -138,8 +138,10 @@ export class Deletions {
 
   /** Records a local deletion of ids that the host is hiding. @param kept the item of a record. */
   delete(first: number, count: number, kept?: Content): void {
-    const { isExpiring } = this.#host[$.place].site.repairs
-    if (this.#hasRestored || kept !== undefined || isExpiring) {
+    const { repairs, observes } = this.#host[$.place].site
+    const { isExpiring } = repairs
+    // A change that is based on an earlier version may delete what others have deleted since.
+    if (this.#hasRestored || kept !== undefined || isExpiring || observes) {
       for (const piece of this.#table().pieces({ first, count }))
         this.#raise(piece, [isExpiring ? EXPIRY : SELF], piece.content ?? kept)
       return

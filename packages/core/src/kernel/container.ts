@@ -142,9 +142,10 @@ export class ContainerSite extends Site {
   isRetired: ((field: Container) => boolean) | undefined
   /**
    * Set while a migration runs. Its edits do not mark keys and nodes as present, so a concurrent deletion wins.
-   * `deleted` holds the content of tree nodes that stay deleted even if the migration edits them. @internal
+   * `deleted` holds the content of tree nodes that stay deleted even if the migration edits them. `onWrite` hears
+   * of its writes to registers. @internal
    */
-  declare migration: { readonly deleted: Set<Container> } | undefined
+  declare migration: { readonly deleted: Set<Container>; onWrite?(register: Container): void } | undefined
   /** The undo records of the current change. Only set if there is an undo manager. */
   inverses: Effect[] | undefined
   /** Returns the undo and redo stacks, for `limitUndo`. Set by the undo manager. @internal */

@@ -2,7 +2,7 @@ import { historyRuns, seededRandom } from '@joinery/testing'
 import { describe, expect, test } from 'vitest'
 import { outdatedBatches } from '../../src/conversion/batches.ts'
 import { suggest } from '../../src/suggestions.ts'
-import { choosy, convert, first, migrate, moved, open, releases } from './releases.ts'
+import { cards, choosy, computed, convert, first, migrate, moved, open, releases, score } from './releases.ts'
 
 function begin() {
   const doc = open('ann', first)
@@ -104,6 +104,113 @@ test('each record is converted with the time of its own edit', () => {
   ).toEqual(['lost', 'won', 'open'])
 })
 
+describe.each([
+  ['in place', releases.status, ({ rows }) => [...rows], { done: 'status' }],
+  ['two steps', releases['two steps'], ({ rows }) => [...rows], { done: 'stage' }],
+  ['a map', releases['a map'], ({ rows, byId }) => [...rows].map(({ id }) => byId.get(id)), { name: 'title' }],
+  ['copies', cards, (root) => [...root.cards], { done: 'status', tag: 'tag' }],
+  ['computed records', computed, (root) => [...root.computed], { name: 'label', done: 'state', tag: 'group' }],
+])('%s', (_, schema, recordsOf, forms) => {
+  test('of late edits and concurrent writes in the new form, the last of each register wins', () => {
+    for (let seed = 1; seed <= historyRuns / 10; seed += 1) {
+      const [random, base] = [seededRandom(seed), begin()]
+      const stored = [...base, ...migrate(schema, base)]
+      const [ben, cat] = [open('ben', first, base), open('cat', schema, stored)]
+      const [edits, writes, winners] = [[], [], new Map()]
+      for (let i = 0; i < 10; i += 1) {
+        const [row, field] = [random.below(2), ['name', 'done', 'tag'][random.below(3)]]
+        const isLate = !forms[field] || random.below(2) === 0
+        if (isLate && field === 'done' && ben.root.rows.at(row).done.value) continue
+        if (isLate) edits.push(ben.change(({ rows }) => rows.at(row)[field].set(field === 'done' || `ben${i}`)))
+        else writes.push(cat.change((root) => recordsOf(root)[row][forms[field]].set(`cat${i}`)))
+        if (forms[field]) winners.set(`${row} ${forms[field]}`, isLate ? undefined : `cat${i}`)
+      }
+      // Some of the writes arrive only after the conversion.
+      const { doc } = convert(schema, [...stored, ...writes.slice(0, random.below(writes.length + 1))], edits)
+      for (const write of writes) doc.apply(write)
+      const timely = open('dan', schema, [...base, ...edits, ...migrate(schema, [...base, ...edits])])
+      for (const [place, winner] of winners) {
+        const [row, field] = place.split(' ')
+        const [actual, converted] = [doc, timely].map(({ root }) => recordsOf(root)[row][field].value)
+        expect(actual, `seed ${seed}, ${place}`).toBe(winner ?? converted)
+      }
+    }
+  })
+})
+
+test('a value that is computed from a counter has the time of its last increment', () => {
+  const [schema, base] = [score, begin()]
+  const stored = [...base, ...migrate(schema, base)]
+  const [ben, cat] = [open('ben', first, base), open('cat', schema, stored)]
+  const edits = [ben.change(({ votes }) => votes.increment(1))]
+  stored.push(cat.change((root) => [root.score.set(99), root.count.set(99)]))
+  edits.push(ben.change(({ rows }) => rows.delete(0)))
+  expect(convert(schema, stored, edits).doc.toJSON()).toMatchObject({ score: 99, count: 2 })
+})
+
+describe('in a tree that was a list', () => {
+  const namesOf = (nodes) => nodes.map(({ name, children }) => (children.length > 0 ? [name, namesOf(children)] : name))
+  const append = ({ rows }) => rows.create({ name: 'Hooli' })
+  const idsOf = (root) => root.cards.children().map(({ id }) => id)
+
+  test.each([
+    ['nested', ([a]) => ({ parent: a }), [['Acme', ['Initech']], 'Globex', 'Hooli']],
+    ['moved', ([a]) => ({ before: a }), ['Initech', 'Acme', 'Globex', 'Hooli']],
+  ])('an appended record stays last if its neighbour is %s', (_, place, expected) => {
+    const { doc } = meet(cards, append, (root) => root.cards.move(idsOf(root)[2], place(idsOf(root))))
+    expect(namesOf(doc.toJSON().cards)).toEqual(expected)
+  })
+
+  test('an inserted record stays in its place if its neighbour leaves', () => {
+    const { doc } = meet(
+      cards,
+      ({ rows }) => rows.create({ name: 'Hooli' }, 2),
+      (root) => root.cards.move(idsOf(root)[1], { parent: idsOf(root)[2] }),
+    )
+    expect(namesOf(doc.toJSON().cards)).toEqual(['Acme', 'Hooli', ['Initech', ['Globex']]])
+  })
+
+  test('an edit keeps a deleted node, and no other', () => {
+    const { doc, unconverted } = meet(
+      cards,
+      ({ rows }) => rows.at(0).name.set('Acme Ltd'),
+      (root) => {
+        const [a, b] = idsOf(root)
+        root.cards.move(b, { parent: a })
+        root.cards.delete(a)
+      },
+    )
+    expect([namesOf(doc.toJSON().cards), unconverted]).toEqual([['Acme Ltd', 'Initech'], []])
+  })
+
+  test('an edit of a purged node is reported', () => {
+    const { unconverted } = meet(
+      cards,
+      ({ rows }) => rows.at(0).name.set('Acme Ltd'),
+      (root) => {
+        const [a] = idsOf(root)
+        root.cards.delete(a)
+        root.cards.purge(a)
+      },
+    )
+    expect(unconverted).toMatchObject([{ patches: [{ value: { name: 'Acme Ltd' } }] }])
+  })
+
+  test('a new record keeps the deleted folder that the migration has made', () => {
+    const { doc } = meet(releases['a tree'], append, ({ outline }) => outline.clear())
+    expect([...doc.root.outline].map(({ title }) => title.value)).toEqual(['Open', 'Hooli'])
+  })
+})
+
+test('an appended record stays last in a list if its neighbour is moved', () => {
+  const { doc } = meet(
+    releases['another list'],
+    ({ rows }) => rows.create({ name: 'Hooli' }),
+    ({ tasks }) => tasks.move(2, 0),
+  )
+  expect(doc.toJSON().tasks.map(({ title }) => title)).toEqual(['Initech', 'Acme', 'Globex', 'Hooli'])
+})
+
 test('a record that the migration has made is found after others have renamed and moved it', () => {
   const { doc } = meet(
     releases['another list'],
@@ -166,6 +273,35 @@ test('typing merges with that of others in the converted text', () => {
   )
   expect(`${doc.root.notes}`).toBe('Please call them on Monday at nine')
   expect(doc.root.notes.blocks()[0].runs[0]).toMatchObject({ text: 'Please', marks: { bold: true } })
+})
+
+describe.each([
+  ['text', choosy, 'words'],
+  ['rich text', releases['rich text'], 'notes'],
+])('a converted change of a %s stays if somebody undoes a change of the same word', (_, schema, field) => {
+  test.each([
+    ['call them on Friday', 'call them on Friday', 'call them on Friday'],
+    ['call him on Monday', 'call him on Monday', 'call him on Monday'],
+    ['call on Monday', 'call on Monday', 'call on Monday'],
+    ['call him on Monday', 'call her on Monday', /^call (him her|her him) on Monday$/],
+    ['ring him on Monday', 'ring them on Friday', /^ring (him|ring him) on Friday$/],
+  ])('%j and %j', (bens, cats, both) => {
+    const base = begin()
+    const edit = open('ben', first, base).change(({ notes }) => notes.set(bens))
+    const stored = [...base, ...migrate(schema, base)]
+    const cat = open('cat', schema, stored)
+    const undo = cat.undoManager()
+    const write = (text) =>
+      text.set(field === 'words' ? cats : { content: [{ type: 'paragraph', content: [{ type: 'text', text: cats }] }] })
+    const { doc, made } = convert(schema, [...stored, cat.change((root) => write(root[field]))], [edit])
+    for (const change of [edit, ...made]) cat.apply(change)
+    for (const { root } of [doc, cat])
+      expect(`${root[field]}`).toMatch(typeof both === 'string' ? new RegExp(`^${both}$`) : both)
+    doc.apply(undo.undo())
+    // The space that has kept two different words apart is ordinary text, and stays.
+    const shown = (text: string) => (both === bens ? text : text.replace('  ', ' ').trim())
+    for (const { root } of [doc, cat]) expect(shown(`${root[field]}`)).toBe(bens)
+  })
 })
 
 test('an edit of a record that the migration has deleted reaches its copy', () => {

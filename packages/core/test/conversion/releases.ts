@@ -112,6 +112,37 @@ export const moved = release('moved', { tasks: list(task) }, (root, old) => {
   root.rows.clear()
 })
 
+const card = struct({ name: text(), done: lww(), status: lww(), tag: lww() })
+/** The second step copies whole records, and keeps their ids. */
+export const cards = release(
+  'cards',
+  { cards: tree(card) },
+  (root, old) => {
+    for (const row of old.rows) root.cards.create(row.toJSON(), { id: row.id })
+  },
+  status,
+)
+
+const summary = struct({ label: lww(), state: lww(), group: lww() })
+/** Reads all fields of a record before it writes any, and copies none of them unchanged. */
+const summaries = release('summaries', { summaries: list(summary) }, (root, old) => {
+  for (const { name, done, tag } of old.rows)
+    root.summaries.create({ label: `${name.value}!`, state: done.value ? 'won' : 'open', group: `#${tag.value}` })
+})
+export const computed = release(
+  'computed',
+  { computed: tree(summary) },
+  (root, old) => {
+    for (const each of old.summaries) root.computed.create(each.toJSON())
+  },
+  summaries,
+)
+
+export const score = release('score', { score: lww(), count: lww() }, (root, old) => {
+  root.score.set(2 * old.votes.value)
+  root.count.set(old.rows.length)
+})
+
 export const choosy = release('choosy', { cents: lww(), words: text() }, (root, old) => {
   if (old.price.value < 0) throw new Error('a negative price')
   root.cents.set((old.price.value ?? 0) * 100)

@@ -88,6 +88,7 @@ export abstract class Register extends CausalContainer {
     const { site } = this[$.place]
     if (site.inverses) this[$.noteWrite](normal)
     this.#state.set(site, normal, stamp, this.#keep)
+    site.migration?.onWrite?.(this)
     if (site.patches) emitValue(this)
   }
 
