@@ -30,7 +30,7 @@ export function hasRivalMigration(doc: Doc, authors: readonly ActorId[]): boolea
 
 /** Returns the migrations of a document that a copy has with a different result. */
 export function rivalsOf(doc: Doc, copy: VersionVector): ActorId[] {
-  const names = new Set(copy.entries().flatMap(([actor]) => (doc.known(actor) === 0 ? [replicaOf(actor)] : [])))
+  const names = new Set([...copy.entries()].flatMap(([actor]) => (doc.known(actor) === 0 ? [replicaOf(actor)] : [])))
   const isRival = (actor: ActorId): boolean => isMigrationActor(actor) && names.has(replicaOf(actor))
   return [...doc.version().entries()].map(([actor]) => actor).filter(isRival)
 }
