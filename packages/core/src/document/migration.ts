@@ -19,10 +19,11 @@ import * as tags from '../types/tag-numbers.ts'
 import { BareDoc } from './bare-doc.ts'
 import type { Change } from './change.ts'
 import { CONTENT_MICROS, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
+import { hideUndeclaredFields, noteDroppedFields } from './dropped-fields.ts'
 import { emptyMigration, migrationChange, withIdsOf } from './migration-change.ts'
 import { hasAuthor, hasMigration, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
-import { absentRecords, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
+import { absentRecords, type Copy, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
 import { Migrator } from './migrator.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
@@ -49,7 +50,7 @@ export interface MigrationSchemas<From extends FieldSpecs, To extends FieldSpecs
 /**
  * Fills the fields of the new schema from the old ones. It must be synchronous and deterministic.
  * @param root the document to write to. Existing values in fields that only the new schema has are not overwritten.
- * @param before the document before the migration, for reading. Writes to `root` do not affect it.
+ * @param before the old schema's fields before the migration, for reading. Writes to `root` do not affect it.
  */
 export type MigrationStep<From extends FieldSpecs, To extends FieldSpecs, R = void> = (
   root: Fields<To>,
@@ -85,20 +86,23 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     snapshot: Uint8Array,
     { known = types, author = replica, watch, onUnconverted }: RunOptions,
   ): Uint8Array {
+    const migration = { deleted: new Set<Container>() }
     const written: TypeTable = (tag, place) => {
+      place.site.migration = migration
       return tag === tags.lww && !typeIn(from, tag, place) ? new NewValue(place) : known(tag, place)
     }
-    const before = loadCopy(snapshot, from, author, known)
-    const migration = { deleted: new Set<Container>() }
-    const after = loadCopy(snapshot, to, author, (tag, place) => {
-      place.site.migration = migration
-      return written(tag, place)
-    })
+    const load = <S extends FieldSpecs>(schema: Schema<S>, actor: ReplicaId, table: TypeTable): Copy<S> => {
+      const copy = loadCopy(snapshot, schema, actor, table)
+      hideUndeclaredFields(copy.doc[$.replica].site, schema, from)
+      return copy
+    }
+    const before = load(from, author, known)
+    const after = load(to, author, written)
     migration.deleted = absentRecords(after)
     watch?.(before.doc[$.replica].site, after.doc[$.replica].site)
     const migrate = (root: Fields<To>): void => {
       refusePromise(step(root, before.doc.root as RootFields<From>))
-      migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step, onUnconverted)
+      migrateDeletedNodes(before, after, () => load(to, SCRATCH, written), step, onUnconverted)
     }
     return migrationChange(after.doc, migrate)
   }
@@ -137,6 +141,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   const migration = { name, to, types, isDone, change, [PLAN]: plan } as Migration<To>
   const all = [...(from.migrations ?? []), ...(to.migrations ?? []), migration]
   Object.assign(to, { migrations: [...new Map(all.map((each) => [each.name, each])).values()] })
+  noteDroppedFields(from, to)
   learnSchema(to)
   return migration
 }

@@ -3,7 +3,7 @@ import { withDefaults } from '../defaults/record.ts'
 import { json } from '../document/json-values.ts'
 import * as types from '../document/schema.ts'
 import { refuse } from '../errors.ts'
-import { openSpecs, type Spec } from '../kernel/spec.ts'
+import { extensibleFields, openSpecs, type Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { TypedField } from './handle-types.ts'
 import { type Warn, withWarnings } from './hidden-values.ts'
@@ -121,6 +121,7 @@ class Builder {
     })
     const record = this.#readsDefaults ? withDefaultsOf(outline, struct) : struct
     const isClosed = additionalProperties === false && patternProperties === undefined
+    if (!isClosed) extensibleFields.add(record.fields)
     return openRecord(withWarnings(record, schemaOf, this.#warn), isClosed, schemaOf)
   }
 

@@ -95,3 +95,9 @@ export const recordSpecs: WeakSet<Spec> = new WeakSet()
 
 /** The specs of fields that may be stored with another type, as when a JSON Schema allows `null` for an object. */
 export const openSpecs: WeakSet<Spec> = new WeakSet()
+
+/** The `fields` of the records that may have further ones, as when a JSON Schema allows additional properties. */
+export const extensibleFields: WeakSet<object> = /* @__PURE__ */ new WeakSet()
+
+/** The names that migrations have dropped from a record, by its `fields`. */
+export const droppedFields: WeakMap<object, ReadonlySet<string>> = new WeakMap()
