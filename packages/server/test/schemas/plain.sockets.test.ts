@@ -188,7 +188,11 @@ test('a server that has loaded the migrations runs them once, when anybody reads
   const reads = await Promise.all([get('ben', '0'), get('ben', '0')])
   expect(reads.map(({ value }) => value)).toEqual([{ status: 'done!' }, { status: 'done!' }])
   expect((await get('backend', '0?stored=true')).value).toEqual({ done: true, status: 'done!' })
-  expect(await get('backend', '1')).toMatchObject({ status: 409, detail: expect.stringContaining('could not migrate') })
+  expect(await get('backend', '1')).toMatchObject({
+    status: 409,
+    detail: 'the server could not migrate "issue/1": the migration "status" failed: Error: not yet',
+    advice: expect.stringContaining('Correct the migration'),
+  })
 })
 
 test('operations that name no version migrate the document first', async () => {

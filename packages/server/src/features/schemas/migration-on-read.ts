@@ -10,6 +10,12 @@ import type { RegisteredSchema } from './registered-schema.ts'
 /** The node as which migrations are sent, as by `joinery schema migrate`. */
 const NODE = 'joinery-schema'
 
+const THROWN = {
+  title: 'A migration has failed for this document',
+  advice:
+    'Correct the migration and deploy it again. To see the data that it gets, read the document with ?stored=true.',
+}
+
 export class MigrationOnRead {
   readonly #parts: ServiceParts
   readonly #key: DocumentKey
@@ -33,7 +39,7 @@ export class MigrationOnRead {
       const change = this.#next(doc, (cause) => this.#warn(cause))
       this.#prepared = change?.toBase64() === this.#sent ? undefined : change
     } catch (cause) {
-      this.#fail(cause)
+      this.#fail(cause, (cause as Error).message, THROWN)
     }
     return this.#prepared !== undefined
   }
@@ -52,9 +58,9 @@ export class MigrationOnRead {
     this.#parts.onWarning?.(`a migration of "${this.#key.id}" has failed`, cause)
   }
 
-  #fail(cause: unknown): never {
+  #fail(cause: unknown, reason = 'its log has the reason', words?: typeof THROWN): never {
     this.#warn(cause)
-    const message = `the server could not migrate "${this.#key.id}": its log has the reason`
-    throw new ServerError('PRECONDITION_FAILED', message, { cause })
+    const message = `the server could not migrate "${this.#key.id}": ${reason}`
+    throw new ServerError('PRECONDITION_FAILED', message, { cause, ...(words && { words }) })
   }
 }
