@@ -5,6 +5,7 @@ import type { FieldType, FieldTypes, SchemaDescription } from '@joinery/core/jso
 import { refuse } from '../../content/records/context.ts'
 import { tokensOf } from '../../content/records/pointers.ts'
 import { ID } from '../../content/records/record-ids.ts'
+import { pointersOf } from '../../content/records/typed-values.ts'
 import { takes, valuesOf } from '../../content/records/types.ts'
 import { isContent } from '../../content/rich-text/content.ts'
 import type { Declared } from '../../documents/declared.ts'
@@ -91,8 +92,26 @@ export class DeclaredTypes implements Declared {
   }
 
   #step(step: JsonValue, path: Path): JsonValue {
-    if (!isObject(step) || step.value === undefined || step.op === 'test') return step
+    if (!isObject(step) || step.op === 'test') return step
+    for (const pointer of pointersOf(step)) this.#requireFields([...path, ...tokensOf(pointer)])
+    if (step.value === undefined) return step
     return { ...step, value: this.#storedAt(step.value, [...path, ...tokensOf(step.path)]) }
+  }
+
+  /** Refuses a path through a field that its record lacks. It may lead into any plain value, such as that of a set. */
+  #requireFields(path: Path): void {
+    let type: FieldType | undefined = this.#root
+    let outer: FieldType = type
+    for (const [i, step] of path.entries()) {
+      if (type === undefined) return
+      const around: FieldType = type
+      const isNode = nameOf(outer) === 'tree'
+      if (!isRecord(around)) type = elementsOf(around)
+      else if (isNode && step === 'id') return
+      else if (isNode && step === 'children') type = outer
+      else type = fieldIn(around, `${step}`) ?? refuseField(around, path.slice(0, i + 1))
+      outer = around
+    }
   }
 
   #storedAt(value: JsonValue, path: Path): JsonValue {
