@@ -52,6 +52,11 @@ const isOfOldRelease = ({ hasMigration }: World, { options }: Page) => hasMigrat
 
 const refusalOf = ({ doc }: Page) => (doc.status.lastError?.cause as { code?: string } | undefined)?.code
 
+/** A page whose subscription is refused shows the role that it had before. */
+const isOwner = (page: Page) =>
+  page.doc.access.role === 'owner' &&
+  !(page.doc.status.connection === 'refused' && refusalOf(page) === 'missing_dependencies')
+
 /** A page whose storage does not open reports that, and accepts no edits. */
 const hasFailedToOpen = ({ doc, client }: Page) =>
   !doc.isReady && !client.status.storage.durable && /^CLIENT_STORAGE(_FULL)?$/.test(doc.status.lastError?.code ?? '')
@@ -88,7 +93,7 @@ async function converge(world: World, witness: Page): Promise<void> {
     for (const page of pages) if (refusalOf(page) === 'deleted' || hasFailedToOpen(page)) await world.reload(page)
     checkOwners(world)
     // A server closes a document whose lost changes may have included a revocation, and takes them only from owners.
-    const waiting = pages.filter((page) => operator.expectsLosses && page.doc.access.role !== 'owner' && !isIdle(page))
+    const waiting = pages.filter((page) => operator.expectsLosses && !isOwner(page) && !isIdle(page))
     for (const { device } of waiting) await operator.grant(device.user, 'owner')
   }
   for (const page of world.features.has('files') ? pages : []) {

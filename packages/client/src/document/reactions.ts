@@ -126,6 +126,9 @@ export class Reactions<S extends FieldSpecs> {
       const lacking = state.synced && !subscription.isSameStore ? UNCONFIRMED : copy.access?.lacking
       copy.permit({ role: 'none', fields: [], reason: refusal.message, lacking })
     }
+    // A copy that must stay apart from the server's gets no `access` frame, but may be the only one with lost changes.
+    if (refusal.code === 'missing_dependencies' && !remote.followable && copy.access)
+      copy.permit({ ...copy.access, lacking: refusal.message })
     const ask = (cause?: unknown): void => {
       refusal.cause ??= cause
       this.#ask(state, refusal)
