@@ -58,12 +58,17 @@ interface Choice {
   readonly index: number
 }
 
+/** A request has only the new value of a text, as `set` has, and so replaces whole words. */
+function splice(field: Shape['label'] | undefined, at: number, count: number, inserted = ''): void {
+  field?.set([...`${field}`].toSpliced(at, count, inserted).join(''))
+}
+
 /** By field. An edit that changes the order of elements begins with `+`. */
 const EDITS: Readonly<Record<string, (shape: Shape, choice: Choice) => unknown>> = {
   x: ({ x }, { number }) => x.set(number),
   fill: ({ fill }, { letter }) => fill.set(letter),
-  '+label': ({ label }, { index, letter }) => label.insert(index * 2, letter),
-  'label delete': ({ label }, { index }) => label.delete(index, 1),
+  '+label': ({ label }, { index, letter }) => splice(label, index * 2, 0, letter),
+  '+label delete': ({ label }, { index }) => splice(label, index, 1),
   votes: ({ votes }, { number }) => votes.increment(number),
   'tags add': ({ tags }, { letter }) => tags.add(letter),
   'tags remove': ({ tags }, { key }) => tags.remove(key),
@@ -79,9 +84,9 @@ const EDITS: Readonly<Record<string, (shape: Shape, choice: Choice) => unknown>>
   '+parts': ({ parts }, { key, letter }) => parts.create({ name: letter }, { id: letter, before: key }),
   '+parts move': ({ parts }) => parts.move('a', { parent: 'c' }),
   'parts delete': ({ parts }, { key }) => parts.delete(key),
-  'parts rename': ({ parts }, { key, index }) => parts.byId(key)?.name.delete(index, 1),
+  '+parts rename': ({ parts }, { key, index }) => splice(parts.byId(key)?.name, index, 1),
   'style width': ({ style }, { number }) => style.width.set(number),
-  '+style font': ({ style }, { index, letter }) => style.font.insert(index, letter),
+  '+style font': ({ style }, { index, letter }) => splice(style.font, index, 0, letter),
   'data option': ({ data }, { key, number }) => data.set(['options', key], number),
   'data remove': ({ data }, { key }) => data.delete(['options', key]),
   'data size': ({ data }, { index, number }) => data.set(['rows', index, 'size'], number),
