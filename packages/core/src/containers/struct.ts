@@ -8,7 +8,7 @@ import { LazyContainer } from '../kernel/lazy-container.ts'
 import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import type { Path } from '../kernel/patch.ts'
-import { droppedFields, jsonBy, openSpecs, type Spec } from '../kernel/spec.ts'
+import { jsonBy, openSpecs, type Spec } from '../kernel/spec.ts'
 import * as tags from '../kernel/tags.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
@@ -126,11 +126,9 @@ export class Struct extends LazyContainer implements Parent {
   /** Returns the fields as plain JSON, using the given field specs. @internal */
   [$.jsonOf](specs: Readonly<Record<string, Spec>>): JsonValue {
     const shown: Field[] = []
-    // A migration may write a record back with the field that it drops, which is valid only as an unchanged value.
-    const dropped = this[$.place].site.migration ? undefined : droppedFields.get(specs)
     for (const [name, fields] of this.#fields) {
       const field = shownOf(fields, Object.hasOwn(specs, name) ? specs[name] : undefined)
-      if (field && !isTakenOut(field) && !dropped?.has(name)) shown.push(field)
+      if (field && !isTakenOut(field)) shown.push(field)
     }
     return Object.fromEntries(shown.sort(byName).map(({ name, container }) => [name, jsonBy(specs[name], container)]))
   }

@@ -1,13 +1,13 @@
 /**
- * A field stays stored when a schema drops it, and `toJSON` includes undeclared fields. Such data cannot fill a new
- * record, so migrations hide these fields.
+ * A field stays stored when a schema drops it, and `toJSON` includes undeclared fields. So that such data can fill a new
+ * record, migrations do not see these fields, and later writes skip them.
  */
 import type { Container, ContainerSite } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { droppedFields, extensibleFields, type Spec } from '../kernel/spec.ts'
 import { typeIn } from './type-in.ts'
 
-/** Makes the records of `to` hide the fields that this migration or an earlier one has dropped. */
+/** Makes the new records of `to` skip the fields that this migration or an earlier one has dropped. */
 export function noteDroppedFields(from: Spec, to: Spec): void {
   if (from.tag !== to.tag) return
   const { fields: old, inner: [element, another] = [] } = from

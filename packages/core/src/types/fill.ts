@@ -3,7 +3,7 @@ import { definedEntries, isPlain, type JsonValue, normalizeJson } from '../codec
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { bare, type FillingSpec, type Spec, type TreeSpec } from '../kernel/spec.ts'
+import { bare, droppedFields, type FillingSpec, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import * as tags from './tag-numbers.ts'
 
 /** The mutators of all container types, declared here so that bundles do not import unused classes. */
@@ -62,6 +62,8 @@ export function kindOf(value: JsonValue): unknown {
 
 function fillFields(to: Target, { fields = {} }: Spec, values: Members): void {
   for (const [name, value] of Object.entries(values)) {
+    // `toJSON` includes a field that a migration has dropped, and its result must be able to fill a copy.
+    if (droppedFields.get(fields)?.has(name)) continue
     const field = Object.hasOwn(fields, name) && fields[name]
     if (!field) refuse('CORE_VALUE_INVALID', `the schema has no "${name}"`)
     if (value !== undefined) fill(to.field(name, field), field, value, name)

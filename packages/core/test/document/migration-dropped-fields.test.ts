@@ -65,9 +65,8 @@ test('a record can be copied after a migration has dropped its field, also in la
   defineMigration({ name: 'drop', from: first, to: second }, () => {})
   defineMigration({ name: 'later', from: second, to: third }, () => {})
   for (const doc of [migrated(second), migrated(third)]) {
-    expect(doc.toJSON()).toEqual(everywhere({ name: 'A' }))
     doc.change(({ deals }) => deals.create(deals.get(0)?.toJSON()))
-    expect(doc.root.deals.length).toBe(2)
+    expect(doc.toJSON().deals).toEqual([{ name: 'A', won: true }, { name: 'A' }])
   }
 })
 
@@ -76,5 +75,5 @@ test('a migration can write a record back with the field that it drops', () => {
   defineMigration({ name: 'status', from: first, to }, (root, old) =>
     root.byKey.set('a', { ...old.byKey.get('a')?.toJSON(), status: 'won' }),
   )
-  expect(migrated(to).toJSON().byKey).toEqual({ a: { name: 'A', status: 'won' } })
+  expect(migrated(to).toJSON().byKey).toEqual({ a: { name: 'A', status: 'won', won: true } })
 })
