@@ -1,6 +1,6 @@
 /**
- * A field stays stored when a schema drops it, and `toJSON` includes undeclared fields. So that such data can fill a new
- * record, migrations do not see these fields, and later writes skip them.
+ * A field stays stored when a schema drops it, and `toJSON` includes undeclared fields. So that such data can fill a
+ * new record, migrations do not see these fields, and later writes skip them.
  */
 import type { Container, ContainerSite } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
