@@ -35,8 +35,9 @@ export function converter<E>(plans: readonly MigrationPlan[], host: ConversionHo
       if (kind === 'later' || kind === 'unreadable' || kind === 'closed') return true
       hasFailed = !hasFailed
       if (hasFailed) return true
-      if (obstacle === 'diverged' && kind === undefined) return 'unmergeable'
-      throw cause
+      if (obstacle !== 'diverged' || kind !== undefined) throw cause
+      host.warn('the local copy cannot be merged with the restored one', cause)
+      return 'unmergeable'
     } finally {
       release?.()
     }
