@@ -103,7 +103,7 @@ export interface MigrationRun<E> {
   close(): void
 }
 
-/** A document that an earlier release has begun on this device, in the form of the last schema. */
+/** A document that was begun on this device under an older schema, migrated to the current one. */
 export interface Upgraded {
   /** The seed and its migrations. */
   readonly beginning: readonly Uint8Array[]
