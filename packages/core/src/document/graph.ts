@@ -1,6 +1,7 @@
 /** Directed graphs without dangling edges. They are stored as maps of structs, so generic tools can read them. */
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import { noteMade } from '../format-2/creation-undo.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
@@ -124,6 +125,7 @@ export class Graph<N, E> extends Handle {
     made[$.touch]()
     try {
       if (values !== undefined) fill(made, spec, values)
+      noteMade(made)
     } catch (error) {
       // Leave no partial entry, in case the application catches the error inside the change.
       map.remove(id)

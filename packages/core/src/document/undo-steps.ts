@@ -23,8 +23,8 @@ export type OwnDots = readonly [actor: ActorId, first: number, last: number]
 
 type Steps = readonly [done: readonly Step[], undone: readonly Step[]]
 
-/** The format version. Versions 2 and 3, which lack some inverse kinds and value timestamps, are also readable. */
-const FORMAT = 4
+/** The format version. Versions 2 to 4, which lack some inverse kinds and members, are also readable. */
+const FORMAT = 5
 
 /** A run of restored elements: the first original id, the first copy id and the length. */
 type WrittenCopies = readonly [element: string, copy: string, size: number]
@@ -101,7 +101,7 @@ export function readSteps(steps: JsonValue, site: Site): [done: Step[], undone: 
 function checked(steps: JsonValue): Written {
   const { format, done, undone, copies, joint, actors } = (steps ?? {}) as Partial<Record<keyof Written, JsonValue>>
   const isWell =
-    (format === FORMAT || format === 3 || format === 2) &&
+    [2, 3, 4, FORMAT].includes(format as number) &&
     isListOf(done, isStep) &&
     isListOf(undone, isStep) &&
     isListOf(copies, areCopies, limits.undoCopiesMax) &&

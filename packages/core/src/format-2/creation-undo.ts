@@ -1,19 +1,30 @@
 /**
  * Undoing the creation of a map's record removes its key and leaves its fields, because a concurrent edit would
- * otherwise bring back an emptied record. If the step wrote only one field, such as a vote, that write is reverted.
+ * otherwise bring back an emptied record. If the step has only written one field in passing, such as a vote, that write
+ * is reverted.
  */
 
 import { follow } from '../kernel/addresses.ts'
-import type { Container, StepEffect } from '../kernel/container.ts'
+import { type Container, noteInverse, type StepEffect, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Address } from '../kernel/shared-edits.ts'
+import * as tags from '../kernel/tags.ts'
 import { isEditedByOthers } from '../map/last-editor.ts'
+import type { LwwRegister } from '../types/lww-register.ts'
 import type { Slots } from '../types/slots.ts'
 
 /** A value that a step has created, and the later effects inside it. */
 interface Creation {
   readonly address: Address
   readonly effects: StepEffect[]
+  /** Whether it was created from values, and not as a side effect of an edit. */
+  isMade?: true
+}
+
+/** Call after a new value of a map has been filled. */
+export function noteMade(value: Container): void {
+  const { parent, step } = value[$.place]
+  if (value[$.tag] === tags.struct) noteInverse(parent as Container, 'made', step)
 }
 
 export function withWholeCreations(root: Container, effects: readonly StepEffect[]): readonly StepEffect[] {
@@ -24,16 +35,31 @@ export function withWholeCreations(root: Container, effects: readonly StepEffect
     for (let end = 2; end <= address.length && creations.size > 0; end += 2)
       creations.get(JSON.stringify(address.slice(0, end)))?.effects.push(effect)
     const [does, key, tag, hasReturned] = inverse
+    const made = does === 'made' && creations.get(JSON.stringify([...address, key, tags.struct]))
+    if (made) made.isMade = true
     if (does !== 'disappear' || hasReturned) continue
     const created = [...address, key, tag] as Address
     creations.set(JSON.stringify(created), { address: created, effects: [] })
   }
   const skipped = new Set([...creations.values()].flatMap((each) => (isOwnRecord(root, each) ? each.effects : [])))
-  return effects.filter((effect) => !skipped.has(effect))
+  for (const { address } of skipped) yieldToOthers(follow(root, address))
+  return effects.filter((effect) => !skipped.has(effect) && effect.inverse[0] !== 'made')
 }
 
-function isOwnRecord(root: Container, { address, effects }: Creation): boolean {
-  if (new Set(effects.flatMap((effect) => effect.address[address.length] ?? [])).size < 2) return false
+/** Lets a value lose to that of somebody who has created a record under the same key. */
+function yieldToOthers(container: Container | undefined): void {
+  const register = container as LwwRegister | undefined
+  const value = register?.[$.tag] === tags.lww ? register.value : undefined
+  if (!register || value === undefined) return
+  unrecorded(register, () => {
+    register[$.touch]()
+    register.state.remove(register[$.place].site)
+    register.set(value, { timeMicros: 1 })
+  })
+}
+
+function isOwnRecord(root: Container, { address, effects, isMade }: Creation): boolean {
+  if (!isMade && new Set(effects.flatMap((effect) => effect.address[address.length] ?? [])).size < 2) return false
   const record = follow(root, address)
   if (record === undefined) return false
   const { parent, step } = record[$.place]

@@ -14,6 +14,7 @@
 import type { Actor } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
+import { noteMade } from '../format-2/creation-undo.ts'
 import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidden.ts'
 import { hiddenValues, purgedKeys } from '../format-2/maps.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
@@ -129,6 +130,7 @@ export class OrMap<
     this.#open(key, spec)[$.touch]()
     try {
       fill(made, spec, value, key)
+      noteMade(made)
     } catch (error) {
       // Restore the former value, in case the application catches the error and continues the change.
       this.remove(key)
