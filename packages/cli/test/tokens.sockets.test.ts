@@ -38,6 +38,32 @@ test('accepts tokens, and nobody without', async () => {
   expect(await server.stop()).toBe(0)
 })
 
+test('a store that has had sign-in stays closed if the options are lost', async () => {
+  const folder = temporaryDirectory()
+  const store = ['--store', `sqlite:${join(folder, 'store.sqlite')}`]
+  writeFileSync(join(folder, 'secret'), secret)
+  await (await serveHere([...store, '--jwt-secret-file', join(folder, 'secret'), ...named])).stop()
+  const server = await serveHere(store)
+  const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'n' }
+  expect((await fetch(`${server.url}/v1/docs`, { headers })).status).toBe(401)
+  await server.stop()
+})
+
+test.each([
+  [{ POLICY: '' }, 'POLICY is empty'],
+  [{ JWT_TENANT_CLAIM: '' }, 'JWT_TENANT_CLAIM is empty'],
+  ...['POLCY', 'POLICYS', 'POLICI', 'PLOICY', 'JOINERY_POLICY'].map((name) => [
+    { [name]: 'p.mjs' },
+    'Rename it to POLICY',
+  ]),
+  [{ JOINERY_JWKS: 'keys.json' }, 'Rename it to JWKS'],
+  [{ JWT_TENANT_CLAM: 'org' }, 'Rename it to JWT_TENANT_CLAIM'],
+  [{ POLITICS: 'none', JWT_SECRET: 'of another program' }, 'not a valid listen address'],
+])('the variables %j are checked', async (variables, message) => {
+  const { stderr } = await joineryHere(['serve', '--store', 'memory:', '--addr', 'nowhere'], variables)
+  expect(stderr).toContain(message)
+})
+
 test.each([
   [named, 'need keys'],
   [['--jwt-tenant', 'acme'], 'need keys to verify JWTs'],

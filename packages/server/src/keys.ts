@@ -10,7 +10,7 @@ import type { KeyRecord, KeyScope } from './access/key-record.ts'
 import { type AuditedCaller, type AuditLog, audited, auditedRevocation } from './audit/audit.ts'
 import { unlessDamaged } from './documents/watched-store.ts'
 import { sha256 } from './sha256.ts'
-import { settingKinds } from './values/setting-kinds.ts'
+import { placeholderKey, settingKinds } from './values/setting-kinds.ts'
 import { SharedValues } from './values/shared-values.ts'
 
 /** The tenant, label and restrictions of an API key to create. */
@@ -58,6 +58,8 @@ export type KeyVerdict =
 export interface KeyRing {
   /** Returns true once any key has been created. From then on, every `/v1` request needs one. */
   required(): boolean
+  /** Makes keys required for good, by storing a revoked one if there is none. */
+  keepRequired(): Promise<void>
   /** Checks whether a presented key gives access to a tenant. */
   check(key: string | undefined, tenant: string): KeyVerdict
   /** Returns whether the key with this id is valid. If `id` is undefined, returns whether keyless access is allowed. */
@@ -133,6 +135,12 @@ class Ring implements KeyRing {
 
   required(): boolean {
     return this.#keys.size > 0
+  }
+
+  async keepRequired(): Promise<void> {
+    if (this.required()) return
+    const [id, key] = placeholderKey('keeps credentials required', this.#options.now())
+    await this.#values.edit((set) => set(id, key))
   }
 
   check(presented: string | undefined, tenant: string): KeyVerdict {

@@ -2,6 +2,7 @@
 import type { Command, Option } from 'commander'
 import { UsageError } from '../failures/failure.ts'
 import type { Environment } from '../process/environment.ts'
+import { checkVariable } from './protecting-variables.ts'
 
 /** The path argument that means standard output. */
 export const STDOUT = '-'
@@ -47,6 +48,7 @@ export function applyFallbacks(command: Command, variables: Environment['variabl
     const [, variable, usual] = fallback.exec(option.description) ?? []
     const name = option.attributeName()
     if (variable === undefined || command.getOptionValueSource(name) === 'cli') continue
+    checkVariable(variable, variables)
     const text = set(variables[variable]) ?? usual
     const { parseArg } = option
     if (option.isBoolean()) command.setOptionValue(name, truth(variable, text))

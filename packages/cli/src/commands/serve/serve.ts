@@ -114,6 +114,8 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
       webhookGone: options.webhookGone,
     })
     const { store, keys, service } = opened
+    // Otherwise a start without the options for sign-in would serve people's documents to anybody.
+    if (tokens && !people) await keys.keepRequired()
     if (options.demo && (await seedDemo(service, store))) logger.info('created the list of the sample application')
     if (options.demo) await movePageTree(service, store, DEMO_TENANT)
     await people?.seed(service, store)
