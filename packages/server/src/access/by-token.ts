@@ -38,8 +38,8 @@ export function accessByToken(
         await signOuts?.recordToken?.(person)
         return person
       }
-      // Reject here, because `keys.admit` accepts every client while no API keys exist.
-      if (keys.isOpen() && !optional) {
+      // `keys.admit` accepts every client while no API keys exist, and otherwise would ask a person for a key.
+      if (!optional && (keys.isOpen() || !credential?.startsWith('jk_'))) {
         throw new ServerError('UNAUTHENTICATED', credential ? NOT_A_TOKEN : 'a token or an API key is required', {
           words: SIGN_IN,
         })
