@@ -1,5 +1,5 @@
 /**
- * A client for documents of type "text", implemented from docs/protocol (sync, parking, format and format-2) without
+ * A client for documents of type "text", implemented from docs/protocol (sync, parking, format and format-3) without
  * any code of Joinery, as a model for clients in other languages. It can edit offline, resumes after an interruption,
  * and loses no edits.
  */

@@ -1,12 +1,12 @@
-/** One replica of a text document: docs/protocol/format.md, section 4, and docs/protocol/format-2.md. */
+/** One replica of a text document: docs/protocol/format.md, section 4, and docs/protocol/format-3.md. */
 import { murmur3, Reader, Writer } from './bytes.mjs'
 import { compareActors, Sequence } from './sequence.mjs'
 import { applyBody, bodyOf } from './text-body.mjs'
 
-/** The first bytes in format 2. Seeds and stored documents may have format 1, which is the same without rows. */
-const CHANGE = 0x23
-const CHANGES = [CHANGE, 0x13]
-const SNAPSHOTS = [0x24, 0x14]
+/** The first bytes in format 3. Seeds and stored documents may have format 1 or 2, which are subsets of it. */
+const CHANGE = 0x33
+const CHANGES = [CHANGE, 0x23, 0x13]
+const SNAPSHOTS = [0x34, 0x24, 0x14]
 const BUNDLE = 0x15
 /** A document of type "text" has one root field of this name, of type Text. */
 const FIELD = 'value'

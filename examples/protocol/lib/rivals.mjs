@@ -1,4 +1,4 @@
-/** Equal replacements of one word show once: docs/protocol/format-2.md, section 2, "Equal replacements". */
+/** Equal replacements of one word show once: docs/protocol/format-3.md, section 2, "Equal replacements". */
 
 const SIZE_MAX = 256
 

@@ -1,4 +1,4 @@
-/** The rows with which a text marks deleted and restored ids: docs/protocol/format-2.md, section 2, "Rows". */
+/** The rows with which a text marks deleted and restored ids: docs/protocol/format-3.md, section 2, "Rows". */
 
 const PACK = 1
 const PACK_LOOKBACK = 64

@@ -1,4 +1,4 @@
-/** The hidden spaces around a word that replaces another: docs/protocol/format-2.md, section 2, "Separators". */
+/** The hidden spaces around a word that replaces another: docs/protocol/format-3.md, section 2, "Separators". */
 
 const AUTOMATIC = 2
 const PINNED = 3

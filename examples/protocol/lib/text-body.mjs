@@ -1,6 +1,6 @@
 /**
  * The encoding of a text in changes and snapshots: docs/protocol/format.md, section 3, "runs", "sequence" and "Text",
- * and the rows of docs/protocol/format-2.md.
+ * and the rows of docs/protocol/format-3.md.
  */
 import { Writer } from './bytes.mjs'
 import { readRows, writeRows } from './rows.mjs'

@@ -7,7 +7,7 @@ import { startServer } from '../../../packages/server/test/live/harness.ts'
 import { deviceOf, hex } from './story.ts'
 
 const parts: readonly (readonly [bytes: string, meaning: string])[] = [
-  ['23', 'a change of format 2'],
+  ['33', 'a change of format 3'],
   ['00', '`flags`: none'],
   [
     '066c6966652d31',

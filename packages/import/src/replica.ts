@@ -1,5 +1,6 @@
 /** The importer's own replica of a document, which holds what was imported and none of the later edits. */
 import { actorId, CoreError, Doc, encodeUtf8, HybridClock, type ReplicaId, replicaId } from '@joinery/core'
+import { FORMAT } from '@joinery/core/internal'
 import { sha256 } from '@joinery/core/sha256'
 import { ImportError } from './errors.ts'
 import { type Content, EMPTY, type OpenSource, type Roots, readContent } from './source.ts'
@@ -10,8 +11,6 @@ import { writeFields } from './write.ts'
 export const IMPORT_REPLICA: ReplicaId = replicaId('joinery-import')
 
 const EPOCH_BYTES = 12
-/** The format of changes. It is part of an actor's name, which must never stand for two encodings. */
-const FORMAT = 2
 
 /** What a later import of the same document needs. */
 export interface ImportState {
@@ -73,7 +72,8 @@ function withCleared({ fields: { entries } }: Content, earlier: ImportState | un
 
 /**
  * Derives the actor from the content, so that repeating an import yields the same change. Its clock stands in 1970, so
- * that a value written in Joinery wins over one that is imported later.
+ * that a value written in Joinery wins over one that is imported later. The format is included, because a name must
+ * never stand for two encodings.
  */
 function actorFor({ json }: MapValue, step: number): Doc['actor'] {
   const epoch = sha256(encodeUtf8(JSON.stringify([step, json, FORMAT]))).subarray(0, EPOCH_BYTES)

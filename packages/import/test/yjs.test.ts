@@ -32,6 +32,13 @@ const refusal = (code: string) => expect.objectContaining({ code })
 const schema = defineSchema({ body: richText(), notes: text(), data: json(), cards: list(json()) })
 const start = () => ({ old: new Y.Doc(), ...importer(yjsSource(Y), schema) })
 
+test('an import does not reuse the actor that release 0.4 gave to the same content in format 2', () => {
+  const { old, live, run } = start()
+  old.getText('notes').insert(0, 'Ahoy')
+  run(update(old))
+  expect(live.chain().map(({ actor }) => actor)).not.toEqual(['joinery-import~R7A0K17aDcIiYM9e'])
+})
+
 describe.each([
   ['V1', Y.encodeStateAsUpdate],
   ['V2', Y.encodeStateAsUpdateV2],

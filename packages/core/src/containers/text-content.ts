@@ -291,7 +291,7 @@ export abstract class TextContent extends Revocable<string> {
   /** Ids that the same change has inserted are deleted permanently, since nobody has seen them. @internal */
   protected override [$.forget](actor: number, counter: number, count: number): void {
     const { format, first } = this[$.place].site
-    if (format !== 2) super[$.forget](actor, counter, count)
+    if (format === 1) super[$.forget](actor, counter, count)
     else if (actor !== SELF) this[$.openDeletions]().delete(packDot(actor, counter), count)
     else if (counter < first) this[$.openDeletions]().delete(counter, Math.min(count, first - counter))
   }
@@ -330,7 +330,7 @@ export abstract class TextContent extends Revocable<string> {
     // The body of a delta is three zeros if it has only deletions.
     if (bytes[at] !== 0 || bytes[at + 1] !== 0 || bytes[at + 2] !== 0) return base[$.joinPlain].call(this, input)
     reader.skip(3)
-    const ids = input.format === 2 && reader.remaining > 0 && readPlainRow(input)
+    const ids = input.format > 1 && reader.remaining > 0 && readPlainRow(input)
     if (!ids) return false
     return this[$.openDeletions]().joinPlain(packDot(ids.actor, ids.counter), ids.count, input.author as number)
   }

@@ -54,7 +54,7 @@ export class Text extends TextContent {
   /** Replaces the whole text. In a document, only the changed words are written. */
   override set(text: string): void {
     // The base class refuses a malformed text, and writes the fixed bytes of a seed or migration.
-    if (this[$.place].site.format !== 2 || isReproducible(this) || !isWellFormed(text)) super.set(text)
+    if (this[$.place].site.format === 1 || isReproducible(this) || !isWellFormed(text)) super.set(text)
     else this.#rewrite(this.toString(), text)
   }
 
@@ -121,7 +121,7 @@ export class Text extends TextContent {
       const sequence = this[$.sequence]
       const parents = this.#parents
       this.#parents = NOTHING_YET
-      if (format !== 2 && !this.#spacing) return
+      if (format === 1 && !this.#spacing) return
       const units = context ? candidatesIn(sequence) : parents
       if (this.#spacing || units.some((unit) => kindOf(sequence, unit))) this.#spaced().receive(units)
     }
@@ -239,7 +239,7 @@ export class Text extends TextContent {
 
   /** Repeats an insertion with separators if it had them, or would join a word. Otherwise undefined. @internal */
   [$.copyWord](id: string | undefined, source: this, from: number, end: number): string[] | undefined {
-    if (this[$.place].site.format !== 2 || isReproducible(this)) return undefined
+    if (this[$.place].site.format === 1 || isReproducible(this)) return undefined
     const behind = id === undefined ? id : this[$.known](id)
     const isSeparated = [from, end].every((position) => source.#spacing?.at(position).length)
     if (!isSeparated && !joinsWord(this, positionAfter(this, behind), source, [from, end])) return undefined
@@ -258,7 +258,7 @@ export class Text extends TextContent {
     const { site } = this[$.place]
     const deleted = this.#deleted
     this.#deleted = undefined
-    if (site.format !== 2 || !this.#isInsertion(position, text) || text.trim() === '') return false
+    if (site.format === 1 || !this.#isInsertion(position, text) || text.trim() === '') return false
     if (isReproducible(this)) return false
     const link = deleted !== undefined && sideOf(this, deleted, false) === position && this.#linkAt(position, deleted)
     // A request that was based on an earlier version may find its word replaced already.

@@ -33,7 +33,7 @@ interface Replacement {
 
 /** Finds the changes from `base` to `mine` that the stored text has already. Call it before the merge. */
 export function sharedChanges(stored: Text, base: string, mine: string): SharedChanges | undefined {
-  if (stored[$.place].site.format !== 2 || isReproducible(stored)) return undefined
+  if (stored[$.place].site.format === 1 || isReproducible(stored)) return undefined
   const [own, migrated] = [textChanges(base, mine), migratedUnits(stored)]
   const [deleted, replacements] = [[] as number[], [] as Replacement[]]
   let shift = 0

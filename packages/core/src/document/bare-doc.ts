@@ -18,6 +18,7 @@ import { refuse } from '../errors.ts'
 import { reusedActor } from '../kernel/codec.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { sourceOf } from '../kernel/derived.ts'
+import { FORMAT } from '../kernel/frame.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
@@ -133,7 +134,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     site.touched = false
     const { format } = site
     // Seeds and migrations are named by their hash, so they keep the format of what they are written on.
-    if (format !== 2 && !isReservedActor(this.actor.id)) site.format = 2
+    if (format < FORMAT && !isReservedActor(this.actor.id)) site.format = FORMAT
     try {
       if (options.timeMicros !== undefined) site.startAt(options.timeMicros)
       site.open = true

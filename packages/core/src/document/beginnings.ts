@@ -7,7 +7,7 @@ import type { ActorId, ActorTable } from '../causality/actor.ts'
 import { type HashedStart, hashStart } from '../codec/checksum.ts'
 import type { Reader } from '../codec/reader.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
-import { ACTOR_BYTES_MAX, KIND_CHANGE, readActors, readKind } from '../kernel/frame.ts'
+import { ACTOR_BYTES_MAX, FORMAT, KIND_CHANGE, readActors, readKind } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
 import { BEGINNING_BYTES_MAX, BEGINNINGS_MAX, REQUIRED_FEATURES } from './change-layout.ts'
 
@@ -66,7 +66,7 @@ function groupsOf(view: DataView, from: number, to: number): number[] {
 
 function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): Beginning {
   const from = reader.at
-  if (readKind(reader, 2) !== KIND_CHANGE) reader.invalid('unexpected type')
+  if (readKind(reader, FORMAT) !== KIND_CHANGE) reader.invalid('unexpected type')
   const flags = reader.varint()
   if (flags >= REQUIRED_FEATURES) reader.invalid('unknown flags')
   const namesAt = reader.at

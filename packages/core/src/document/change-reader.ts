@@ -100,7 +100,7 @@ export class ChangeReader {
     }
     if (record.prefix !== this.#applied) input.site.noteDerived(input.actors)
     this.#applied = record.prefix
-    if (input.format === 2) input.site.format = 2
+    input.site.raiseFormat(input.format)
     return input.author as number
   }
 

@@ -15,7 +15,7 @@ import { checkString, isWellFormed, takesMore } from '../codec/utf8.ts'
 import { borrowView } from '../codec/words.ts'
 import { putVarint, type Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
-import { KIND_CHANGE, kindIn } from '../kernel/frame.ts'
+import { hasKind, KIND_CHANGE } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
 import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE, STAND_IN } from './change-layout.ts'
@@ -146,7 +146,7 @@ export function copyOf(record: ChangeRecord): ChangeRecord {
 
 /** Whether bytes are a change, and not a snapshot or bundle. */
 export function isChange(bytes: Uint8Array): boolean {
-  return bytes[0] === KIND_CHANGE || bytes[0] === kindIn(2, KIND_CHANGE)
+  return hasKind(bytes, KIND_CHANGE)
 }
 
 export function isRecord(change: Uint8Array | ChangeRecord): change is ChangeRecord {

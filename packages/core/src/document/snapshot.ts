@@ -1,5 +1,6 @@
 /**
  * A snapshot is the whole document without its history, in canonical form: equal versions have identical bytes.
+ * Its format is the highest among the changes that it includes, so it does not depend on the release that writes it.
  *
  *     kind  flags  checksum  incarnation  actors  per actor: counter, chain check, [reserved]  time  heads  root
  */
@@ -17,7 +18,16 @@ import { Decoder, Encoder } from '../kernel/codec.ts'
 import type { Container } from '../kernel/container.ts'
 import type { Apply, State } from '../kernel/contract.ts'
 import { actorsOf } from '../kernel/contract.ts'
-import { blockFormat, KIND_SNAPSHOT, kindIn, readActors, readKind, writeActors } from '../kernel/frame.ts'
+import {
+  blockFormat,
+  FORMAT,
+  hasKind,
+  KIND_SNAPSHOT,
+  kindIn,
+  readActors,
+  readKind,
+  writeActors,
+} from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
@@ -30,7 +40,7 @@ const AWAITS = 1
 
 /** Whether bytes are a snapshot, and not a change or bundle. */
 export function isSnapshot(bytes: Uint8Array): boolean {
-  return bytes[0] === KIND_SNAPSHOT || bytes[0] === kindIn(2, KIND_SNAPSHOT)
+  return hasKind(bytes, KIND_SNAPSHOT)
 }
 
 export interface Snapshot extends PastState {
@@ -116,7 +126,7 @@ interface Preamble {
 
 export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
-  if (readKind(reader, 2) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
+  if (readKind(reader, FORMAT) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
   const flags = reader.varint()
   if (flags > AWAITS) reader.invalid('unknown flags')
   const check = readUint32(reader)

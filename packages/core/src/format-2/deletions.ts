@@ -225,7 +225,7 @@ export class Deletions {
   drop(range: Range, input: Decoder | undefined): void {
     for (const run of this.#table().pieces(range)) {
       if (run.mark === undefined || isErased(run.mark)) continue
-      if (input?.format === 2 && !hides(run.mark)) this.#rescue(run, input)
+      if (input && input.format > 1 && !hides(run.mark)) this.#rescue(run, input)
       this.#table().delete(run)
     }
   }

@@ -54,7 +54,7 @@ export function missedEdits(slot: Slot, path: Path): VoidEdit[] {
 }
 
 /** Seeds and migrations name no time, so that their bytes are the same on all replicas. */
-const namesCreation = ({ format, actors }: Site): boolean => format === 2 && !isReservedActor(actors.id(SELF))
+const namesCreation = ({ format, actors }: Site): boolean => format > 1 && !isReservedActor(actors.id(SELF))
 
 function generationFor(value: Container): Generation {
   const { parent, step } = value[$.place]

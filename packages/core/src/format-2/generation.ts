@@ -1,4 +1,4 @@
-/** The writes that record the removal and the purge of a map value or tree node: see docs/protocol/format-2.md. */
+/** The writes that record the removal and the purge of a map value or tree node: see docs/protocol/format-3.md. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Write } from '../kernel/registers/writes.ts'
 import { secondsOf } from './marks.ts'

@@ -1,4 +1,4 @@
-/** The deletion counts of list elements and text units. They form a lattice: see docs/protocol/format-2.md. */
+/** The deletion counts of list elements and text units. They form a lattice: see docs/protocol/format-3.md. */
 import type { Item } from '../kernel/lists/items.ts'
 import type { Range } from '../kernel/lists/undoable.ts'
 

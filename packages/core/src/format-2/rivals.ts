@@ -5,7 +5,7 @@
  *
  * Changes and states know nothing of covering. Whatever refers to covered ids has to uncover them first. A local edit
  * must give exactly the text that its author asked for, so it dismisses or deletes a copy that it would expose, and
- * pins one that it would cover. See docs/protocol/format-2.md.
+ * pins one that it would cover. See docs/protocol/format-3.md.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { TextContent } from '../containers/text-content.ts'

@@ -1,7 +1,7 @@
 /**
  * A word that replaces another is written between two hidden spaces, called separators. One of them shows if a merge
  * puts the word directly beside another. Tombstones identify separators and hold their state, in shapes that ordinary
- * insertions never produce: see docs/protocol/format-2.md.
+ * insertions never produce: see docs/protocol/format-3.md.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { Decoder, Encoder } from '../kernel/codec.ts'
@@ -82,7 +82,7 @@ export function writeCovering({ writer }: Encoder): void {
 
 /** Skips those bytes, and returns whether they were there. */
 export function skipCovering({ reader, context, format }: Decoder): boolean {
-  const covers = !!context && format === 2 && COVERING.every((byte, i) => reader.bytes[reader.at + i] === byte)
+  const covers = !!context && format > 1 && COVERING.every((byte, i) => reader.bytes[reader.at + i] === byte)
   if (covers) reader.skip(COVERING.length)
   return covers
 }

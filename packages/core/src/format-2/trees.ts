@@ -148,7 +148,7 @@ export function readPurges(tree: Tree, input: Decoder): ((apply: Apply) => void)
   return (apply) => {
     const { site } = tree[$.place]
     // This block may be the one that upgrades the document.
-    site.format = 2
+    site.raiseFormat(input.format)
     const purged = keys.flatMap((key, i) => (isTombstone(values[i]) && nodeOf(key)) || [])
     const plan = rescueOf(tree, new Set(purged))
     nodes.layout.settling(() => {

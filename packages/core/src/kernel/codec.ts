@@ -93,8 +93,8 @@ export interface Frame {
   readonly ownLast: number
   /** Whether decoding of large parts may be deferred until they are accessed. */
   readonly lazy?: boolean
-  /** The format of a change or snapshot. @internal */
-  readonly format?: number | undefined
+  /** The format of a change or snapshot. Default: 1. @internal */
+  readonly format?: number
 }
 
 /** @typeParam S the `Site` type of the value being decoded. */
@@ -130,7 +130,7 @@ export class Decoder<S extends Site = Site> implements Frame {
   declare partEnd: number
   declare readonly lazy: boolean
   /** @internal */
-  declare format: number | undefined
+  declare format: number
   /**
    * `ALL_PASSED` if the whole block can be decoded lazily (see `deferral.ts`). This property's name and type are
    * published API and must not change.
@@ -147,7 +147,7 @@ export class Decoder<S extends Site = Site> implements Frame {
     this.time = frame.time ?? 0
     this.author = frame.author
     this.ownLast = frame.ownLast
-    this.format = frame.format
+    this.format = frame.format ?? 1
     this.lazy = frame.lazy ?? false
     this.partEnd = reader.end
   }

@@ -4,18 +4,19 @@ import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
-import { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE } from './block-layout.ts'
+import { FORMAT, KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE } from './block-layout.ts'
 import type { Site } from './site.ts'
 
-export { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
+export { FORMAT, KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
 
 /** The maximum size of an actor id: a replica id, a separator and an epoch. */
 export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 
-/** Reads the first byte, and returns it as in format 1. Throws `CORE_FORMAT_UNSUPPORTED` unless it is 1 or `later`. */
-export function readKind(reader: Reader, later?: number): number {
+/** Reads the first byte, and returns it as in format 1. Throws `CORE_FORMAT_UNSUPPORTED` above `formatMax`. */
+export function readKind(reader: Reader, formatMax = 1): number {
   const kind = reader.byte()
-  if (kind >>> 4 !== 1 && kind >>> 4 !== later) refuse('CORE_FORMAT_UNSUPPORTED', `unknown format ${kind >>> 4}`)
+  const format = kind >>> 4
+  if (format < 1 || format > formatMax) refuse('CORE_FORMAT_UNSUPPORTED', `unknown format ${format}`)
   return kindIn(1, kind)
 }
 
@@ -24,6 +25,12 @@ export const kindIn = (format: number, kind: number): number => (format << 4) | 
 
 /** Returns the format of an encoded change or snapshot. */
 export const blockFormat = (bytes: Uint8Array): number => (bytes[0] as number) >>> 4
+
+/** Whether a block has a kind, in any format that this version reads. */
+export function hasKind(bytes: Uint8Array, kind: number): boolean {
+  const first = bytes[0] as number
+  return kindIn(1, first) === kind && first >= kind && first <= kindIn(FORMAT, kind)
+}
 
 export function writeActors(writer: Writer, site: Site, table: readonly number[]): void {
   writer.varint(table.length)

@@ -67,7 +67,7 @@ export class ListOrder {
 
 /** Whether a part continues after its body. A part that a state omits is read as zeros. */
 export const hasExtension = ({ reader, partEnd, format }: Decoder): boolean =>
-  format === 2 && reader.at < partEnd && reader.bytes[reader.at] !== 0
+  format > 1 && reader.at < partEnd && reader.bytes[reader.at] !== 0
 
 /** Skips a nested container whose type this build does not know. */
 export function skipPart(input: Decoder): void {

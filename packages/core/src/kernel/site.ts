@@ -55,8 +55,8 @@ export class Site {
   /** Whether mutators may run: in a document only during `change`. */
   declare open: boolean
   declare readonly standalone: boolean
-  /** The format in which a document writes. Undefined for a standalone value. @internal */
-  declare format: number
+  /** The highest format among a document's changes, including the open one. 1 for a standalone value. @internal */
+  format = 1
   /** The latest timestamp accepted in decoded input. */
   timeMax: number = Infinity
   /** The creation time that was last given to a value of a map, in milliseconds. @internal */
@@ -115,6 +115,11 @@ export class Site {
   /** Call with the actors of each change or snapshot that becomes part of the document. @internal */
   noteDerived(actors: readonly number[]): void {
     for (const actor of actors) if (this.isDerived(actor)) this.derived = (this.derived ?? new Set<number>()).add(actor)
+  }
+
+  /** Call with the format of each change or snapshot that becomes part of the document. @internal */
+  raiseFormat(format: number): void {
+    if (format > this.format) this.format = format
   }
 
   /** Allocates a dot of the local actor. */

@@ -125,7 +125,7 @@ export abstract class KeyedEdits extends KeyedValues {
    * @internal
    */
   protected [$.removeKey](key: string, tag?: number): void {
-    const hiding = this[$.place].site.format === 2 ? this.#markRemoved(key, tag) : []
+    const hiding = this[$.place].site.format > 1 ? this.#markRemoved(key, tag) : []
     const present = this[$.place].site.inverses ? this[$.presences].of(key) : []
     const removed = present.filter((each) => each.tag === (tag ?? each.tag))
     const copied = removed.length > 0 && this.#copyKey(key, removed)

@@ -38,7 +38,7 @@ export function concurrentTools(
     continues,
     // In format 1, undo makes a copy anyway.
     undoneLater: ({ edit, patches }, before, after) =>
-      blockFormat(edit.bytes) === 2 ? deletedBy(before, after, patches).filter((shows) => shows(final)) : [],
+      blockFormat(edit.bytes) > 1 ? deletedBy(before, after, patches).filter((shows) => shows(final)) : [],
     refine(run, before, after) {
       const patches = run.flatMap((each) => each.patches)
       const writes = new WritesSince(before)

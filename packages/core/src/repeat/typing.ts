@@ -69,9 +69,9 @@ function repeatRange(was: Target, is: Target, to: Target, { from, end, growth }:
     to,
     deleted.map((index) => to.idAt(index)),
   )
-  // In format 2, undo shows an id again whose copy may have been deleted.
+  // From format 2 on, undo shows an id again whose copy may have been deleted.
   const isPresent = (id: string): boolean =>
-    is[$.place].site.format === 2 ? indexInText(to, id, ids) !== undefined : ids.isWritten(id)
+    is[$.place].site.format > 1 ? indexInText(to, id, ids) !== undefined : ids.isWritten(id)
   const isMissing = (id: string): boolean => !known.has(id) && !isPresent(id)
   for (let at = 0; at < now.length; at += 1) {
     const first = at

@@ -9,7 +9,7 @@ import { ROOT } from '../sequence/spans.ts'
 
 /** Whether e16ee86a, which has only format 1, can make the same write. Even a block that it misplaces must match. */
 export const keepsReleasedBytes = (container: Container): boolean =>
-  isReproducible(container) && container[$.place].site.format !== 2
+  isReproducible(container) && container[$.place].site.format === 1
 
 /** Returns the packed dot of the code unit at a position. */
 export function unitAt(text: TextContent, position: number): number {

@@ -8,6 +8,7 @@ import type { Content, Range } from '../format-2/marks.ts'
 import { Decoder } from '../kernel/codec.ts'
 import type { Container } from '../kernel/container.ts'
 import { readDot } from '../kernel/dots.ts'
+import { blockFormat } from '../kernel/frame.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import { readMoves } from '../kernel/lists/move-codec.ts'
 import { Moves } from '../kernel/lists/moves.ts'
@@ -94,7 +95,8 @@ const EVERY_DOT = { has: () => true, covers: () => true }
 /** Reads a change that a document has accepted. Its actors are added to `site`. */
 export function outlineOf({ bytes, header, payloadAt, actors: ids }: Change, site: Site): Outline {
   const actors = ids.map((id) => site.actors.intern(id))
-  const frame = { actors, author: actors[0], claim: EVERY_DOT, ownLast: Infinity, time: header.timeMicros, format: 2 }
+  const format = blockFormat(bytes)
+  const frame = { actors, author: actors[0], claim: EVERY_DOT, ownLast: Infinity, time: header.timeMicros, format }
   const root = emptyOutline()
   new OutlineReader(new Decoder(new Reader(bytes, payloadAt), site, frame), header.standsFor !== undefined).body(root)
   return root

@@ -9,7 +9,7 @@ import { rewriteChange } from '../document/restamp.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { Encoder } from '../kernel/codec.ts'
 import { sourceOf } from '../kernel/derived.ts'
-import { KIND_CHANGE, kindIn } from '../kernel/frame.ts'
+import { FORMAT, KIND_CHANGE, kindIn } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { Site } from '../kernel/site.ts'
 import { isRegister } from '../types/registers.ts'
@@ -180,7 +180,7 @@ class Chain {
     const first = this.site.dot()
     const out = new Encoder(this.site)
     if (link.standsFor) out.reference(table.intern(link.standsFor.actor))
-    out.writer.byte(kindIn(2, KIND_CHANGE))
+    out.writer.byte(kindIn(FORMAT, KIND_CHANGE))
     writeOutline(out, outline)
     const deps = link.deps.toSorted((a, b) => table.compare(table.intern(a.actor), table.intern(b.actor)))
     for (const { actor } of deps) out.reference(table.intern(actor))

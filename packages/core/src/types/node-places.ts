@@ -160,12 +160,12 @@ export class NodePlaces {
   }
 
   generation(id: string): Generation {
-    return this.#site.format === 2 ? generationOf(this.writes.live(BELOW + id)) : NEVER_REMOVED
+    return this.#site.format > 1 ? generationOf(this.writes.live(BELOW + id)) : NEVER_REMOVED
   }
 
   /** Removes the generation if there is no number. */
   setGeneration(id: string, number?: number): void {
-    if (this.#site.format !== 2) return
+    if (this.#site.format === 1) return
     const [key, slot] = [BELOW + id, this.#records.get(id, tags.struct)]
     const created = Math.max(this.generation(id).created, slot ? existenceOf(slot).created : 0)
     if (number === undefined) this.writes.remove(this.#site, key)
@@ -183,7 +183,7 @@ export class NodePlaces {
   }
 
   isPurged(id: string): boolean {
-    if (this.#site.format !== 2 || this.#isPresent(id)) return false
+    if (this.#site.format === 1 || this.#isPresent(id)) return false
     const { created, purged } = this.generation(id)
     return created <= purged
   }

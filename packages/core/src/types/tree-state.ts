@@ -290,7 +290,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
   /** @internal */
   [$.read](input: Decoder): Apply {
     const { at } = input.reader
-    const around = input.format === 2 ? readPurges(this, input) : undefined
+    const around = input.format > 1 ? readPurges(this, input) : undefined
     input.reader.at = at
     const apply = this.#read(input)
     return around ? () => around(apply) : apply

@@ -39,7 +39,7 @@ function receiver(before: Uint8Array, forge: (bytes: Uint8Array) => Uint8Array):
 }
 
 test.each([
-  ...[1, 3, 5, 6, 9, 10, 19, 23, 24, 25].map((index) => ['format-2', index] as const),
+  ...[1, 3, 5, 6, 9, 10, 19, 23, 24, 25].map((index) => ['format-3', index] as const),
   ...[1, 7, 8, 12].map((index) => ['stand-ins', index] as const),
 ])('damaged vector of %s %i is refused without effect, or leaves a working document', (file, index) => {
   const vectors = vectorsIn(file)

@@ -1,4 +1,4 @@
-/** The vectors of docs/protocol/format-2.md. A difference is a new format. `JOINERY_UPDATE_GOLDEN=1` writes them. */
+/** The vectors of docs/protocol/format-3.md. A difference is a new format. `JOINERY_UPDATE_GOLDEN=1` writes them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { Doc, type JsonValue, type OrMap, purge, purgeExpired } from '../../src/index.ts'
@@ -94,12 +94,12 @@ const vectorsOf = (name: string) => JSON.parse(readFileSync(fileOf(name), 'utf8'
 
 test('this build writes the vectors', () => {
   if (process.env.JOINERY_UPDATE_GOLDEN === '1')
-    writeFileSync(fileOf('format-2'), `${JSON.stringify(build(), undefined, 2)}\n`)
-  expect(build()).toEqual(vectorsOf('format-2'))
+    writeFileSync(fileOf('format-3'), `${JSON.stringify(build(), undefined, 2)}\n`)
+  expect(build()).toEqual(vectorsOf('format-3'))
 })
 
-// Older files lack more: expiry counts, links and converted values, erasures and single separators, creation times.
-test.each(['format-2', 'format-2-unexpired', 'format-2-unlinked', 'format-2-unerased', 'format-2-untimed'])(
+// The files of format 2 are those of release 0.4. The older two lack erasures and single separators, or creation times.
+test.each(['format-3', 'format-2', 'format-2-unerased', 'format-2-untimed'])(
   'this build reads the vectors of %s',
   (file) => {
     const replayed = new Doc({ actor: testActor('reader'), incarnation: 'first' })

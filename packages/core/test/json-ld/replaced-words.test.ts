@@ -36,7 +36,9 @@ test('a seed and a migration keep their bytes, whose hashes are in their actors'
   })
   const migration = defineMigration({ name: 'raise', from: schema, to: schema }, (root) => about(root).set('It is 300'))
   const { ann } = team(schema, (root) => about(root).set('It is 100'))
-  expect([seed.actor, openChange(migration.change(ann.doc.snapshot())).header.actor]).toEqual([
+  // Release 0.4 gave this name to the migration of a document in format 2.
+  const stored = ann.doc.snapshot().with(0, 0x24)
+  expect([seed.actor, openChange(migration.change(stored)).header.actor]).toEqual([
     'joinery:seed~Ppc4tZ_eQQxo4Cgz',
     'joinery:migration:raise~3WDRCm7InnKlE-6r',
   ])

@@ -35,7 +35,7 @@ export const recorded: Recorded = JSON.parse(
 type Writer = Pick<BareDoc, typeof $.transact | typeof $.replica>
 
 /**
- * Keeps edits from upgrading a document. One that has received format 2 still writes that.
+ * Keeps edits from upgrading a document. One that has received a later format still writes that.
  * @param doc default: every document of this process, until the test ends.
  * @returns a function that ends this.
  */

@@ -10,9 +10,9 @@ const write = ({ notes }: Root) => notes.append('one two')
 const create = () => new Doc({ schema, actor: testActor('dan'), incarnation: 'first' })
 const load = (...parts: Uint8Array[]) => Doc.load(parts, { schema, actor: testActor('eve') })
 
-test('a seed has format 1, and the first edit after it has format 2', () => {
+test('a seed has format 1, and the first edit after it has format 3', () => {
   const seed = defineSeed(schema, write).change('first')
-  expect([seed, load(seed).change(write), create().change(write)].map(formatOf)).toEqual([1, 2, 2])
+  expect([seed, load(seed).change(write), create().change(write)].map(formatOf)).toEqual([1, 3, 3])
 })
 
 test('a stored document keeps its bytes until it is edited, also after an empty and a failed change', () => {
@@ -20,7 +20,7 @@ test('a stored document keeps its bytes until it is edited, also after an empty 
   doc.change(() => {})
   expect(() => doc.change((root) => [write(root), expect.fail('abandoned')])).toThrow('abandoned')
   expect(doc.snapshot()).toEqual(ann.snapshot)
-  expect([doc.change(write), doc.snapshot()].map(formatOf)).toEqual([2, 2])
+  expect([doc.change(write), doc.snapshot()].map(formatOf)).toEqual([3, 3])
 })
 
 test('a migration has the format of its document', () => {
@@ -28,7 +28,7 @@ test('a migration has the format of its document', () => {
   const doc = load(filled)
   expect(formatOf(migration.change(doc.snapshot()))).toBe(1)
   doc.change(write)
-  expect(formatOf(migration.change(doc.snapshot()))).toBe(2)
+  expect(formatOf(migration.change(doc.snapshot()))).toBe(3)
 })
 
 function undoStored(name: string, { snapshot, steps }: { snapshot: Uint8Array; steps: JsonValue }): Uint8Array {
@@ -38,14 +38,14 @@ function undoStored(name: string, { snapshot, steps }: { snapshot: Uint8Array; s
 
 test('a stored undo step restores what was deleted in format 1', () => {
   const undo = undoStored('ann', ann)
-  expect(formatOf(undo)).toBe(2)
+  expect(formatOf(undo)).toBe(3)
   expect(load(ann.snapshot, undo).toJSON()).toEqual(load(filled).toJSON())
 })
 
 test.each([
   ['format 1', () => [ann.undo, ben.undo]],
   ['both formats', () => [ann.undo, undoStored('ben', ben)]],
-  ['format 2', () => [undoStored('ann', ann), undoStored('ben', ben)]],
+  ['format 3', () => [undoStored('ann', ann), undoStored('ben', ben)]],
 ])('content that two people deleted in format 1 returns once after their undos in %s', (_, undos) => {
   const { list, notes } = load(filled, ann.deletion, ben.deletion, ...undos()).toJSON()
   expect({ list, notes }).toEqual({ list: [roof], notes: 'one two' })

@@ -1,4 +1,4 @@
-/** The vectors of stand-ins in docs/protocol/format-2.md. `JOINERY_UPDATE_GOLDEN=1` writes them. */
+/** The vectors of stand-ins in docs/protocol/format-3.md. `JOINERY_UPDATE_GOLDEN=1` writes them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { Doc, type JsonValue, type OrMap } from '../../src/index.ts'

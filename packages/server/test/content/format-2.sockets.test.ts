@@ -43,19 +43,19 @@ async function filled() {
   return { at, doc, before }
 }
 
-test('a document that a back end creates has format 2', async () => {
+test('a document that a back end creates has format 3', async () => {
   const at = await startPeople()
   await at.call('backend', 'PUT', 'docs/board', notes('Costs 100 euros'))
-  expect((await stored(at)).format).toBe(2)
+  expect((await stored(at)).format).toBe(3)
 })
 
-test('edits of a new document have format 2 before the device has reached the server', async () => {
+test('edits of a new document have format 3 before the device has reached the server', async () => {
   const at = await startPeople()
   const doc = at.client('backend', { nodeId: 'phone' }).open('board', schema)
   await doc.ready
   doc.change(({ cards }) => cards.push(roof))
   await doc.saved()
-  expect((await stored(at)).format).toBe(2)
+  expect((await stored(at)).format).toBe(3)
 })
 
 const seedOf = (of: typeof schema, text = 'Costs 100 euros') =>
@@ -69,7 +69,7 @@ async function editEarly(at: PeopleServer, nodeId: string, seed: Seed<typeof fie
   return doc
 }
 
-test('edits of a seed follow format 2 before the first sync', async () => {
+test('edits of a seed follow format 3 before the first sync', async () => {
   const at = await startPeople()
   const docs = await Promise.all([
     editEarly(at, 'phone', seedOf(schema), (root) => [root.notes.set('Costs 300 euros'), root.people.delete('r')]),
@@ -102,7 +102,7 @@ test.each([
   doc.change((root) => root.people.get('r')?.votes.increment())
   await doc.saved()
   const after = await stored(at)
-  expect(after.format).toBe(2)
+  expect(after.format).toBe(3)
   expect(after.doc.toJSON()).toEqual({
     notes: `${text.replace('100', '300')} net`,
     cards: [{ ...roof, notes: 'Leaks. Badly.' }],

@@ -52,7 +52,7 @@ describe.each(['undo', 'edit'])('the %s arrives first', (first) => {
     ['edit', ['ben']],
     ['undo', ['ann']],
     ['edit and undo', ['ann', 'ben']],
-  ])('an edit of a record that was deleted in format 1 is forwarded if the %s has format 2', async (_, upgraded) => {
+  ])('an edit of a record that was deleted in format 1 is forwarded if the %s has format 3', async (_, upgraded) => {
     const { ann, ben, sync } = await start()
     ann.edit(({ cards }) => cards.delete(0))
     for (const [name, device] of Object.entries({ ann, ben })) if (upgraded.includes(name)) device.upgrade()

@@ -19,7 +19,7 @@ export class Device<S extends FieldSpecs> {
   readonly doc: Doc<S>
   readonly undo: ReturnType<Doc['undoManager']>
   readonly unsent: Uint8Array[] = []
-  /** Makes the device write format 2. Receiving that format does so too. */
+  /** Makes the device write format 3. Receiving that format does so too. */
   readonly upgrade: () => void
 
   constructor(name: string, schema: Schema<S>) {

@@ -103,7 +103,7 @@ describe('short changes', () => {
       short = sender.shorten(pushOf('minutes', part.slice()))
       nowMs += 200
     }
-    expect(Buffer.from(short?.changes ?? []).toString('hex')).toBe('0b00e9125549c09a0c030c62')
+    expect(Buffer.from(short?.changes ?? []).toString('hex')).toBe('0b00a1a53c94c09a0c030c62')
   })
 
   test('that exist in two documents are not taken for each other', () => {

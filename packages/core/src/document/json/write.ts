@@ -52,7 +52,7 @@ export function replaceMember<C extends Container>(map: OrMap, key: string, spec
  */
 function derives(map: OrMap, key: string): boolean {
   const { site } = map[$.place]
-  return site.format === 2 && !isReproducible(map) && !isPrivate(site, map[$.presences].plain.winner(key)?.dot ?? 0)
+  return site.format > 1 && !isReproducible(map) && !isPrivate(site, map[$.presences].plain.winner(key)?.dot ?? 0)
 }
 
 /** Converts a plain string under a key into a text. */

@@ -201,7 +201,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** @internal */
   protected override [$.forget](actor: number, counter: number, count: number): void {
-    if (this[$.place].site.format !== 2) super[$.forget](actor, counter, count)
+    if (this[$.place].site.format === 1) super[$.forget](actor, counter, count)
     else for (let i = 0; i < count; i += 1) this.#deleteElement(packDot(actor, counter + i))
   }
 
@@ -397,7 +397,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   override [$.read](input: Decoder): Apply {
     const apply = this[$.readDeletions](input, this.#readBody(input))
-    if (!input.context || input.site.format !== 2) return apply
+    if (!input.context || input.site.format === 1) return apply
     return () => {
       apply()
       // An older state brings only part of a purged record, which undo must not take for its latest content.

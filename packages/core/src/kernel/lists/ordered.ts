@@ -258,7 +258,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       const hasPlaceholders = reserved?.has(packDot(input.author as number, input.first)) === true
       this.#join(entries, gone, waiting, standalone || hasPlaceholders)
       if (hasPlaceholders) this[$.reveal]?.(entries, input)
-      listener?.joined(this, entries, gone, input.format ?? 1)
+      listener?.joined(this, entries, gone, input.format)
     }
   }
 

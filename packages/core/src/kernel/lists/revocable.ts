@@ -145,7 +145,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   override [$.reset](): void {
     super[$.reset]()
     const { format, repairs } = this[$.place].site
-    if (format !== 2 || this[$.shows]()) return
+    if (format === 1 || this[$.shows]()) return
     // Expiry keeps the marks without content, so that late edits find the same ids when the value returns.
     const isKept = ({ mark }: MarkedRun): boolean =>
       repairs.isExpiring && (isExpired(mark) || (mark.seconds === 0 && !this[$.holdsContainers]))
@@ -178,7 +178,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
 
   /** Keeps the order and content of a received state, to which its marks refer. @internal */
   protected [$.keepBody](input: Decoder, order: Order | undefined, content?: C): void {
-    if (order === undefined || (input.format !== 2 && !this[$.deletions])) return
+    if (order === undefined || (input.format === 1 && !this[$.deletions])) return
     this.#body = { order, content: content as C }
   }
 
@@ -195,7 +195,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   }
 
   #joinDelta(input: Decoder, originals: readonly Entry<C>[], rows: readonly MarkedRun[], apply: Apply): Apply {
-    if (input.format !== 2) return apply
+    if (input.format === 1) return apply
     if (input.needs) for (const row of rows) input.needs(this, endOf(row) - 1)
     if (input.reserved) {
       return () => {

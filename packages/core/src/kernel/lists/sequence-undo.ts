@@ -83,7 +83,7 @@ export function copySequence(list: List): JsonValue {
 export function pasteSequence(list: List, copied: JsonValue, onlyExpired?: boolean): void {
   const { site } = list[$.place]
   const { ids, content } = copied as unknown as { readonly ids: readonly CopiedRun[]; readonly content: Content }
-  const isEmptied = site.format === 2 && (list.length === 0 || site.repairs.isRescuing)
+  const isEmptied = site.format > 1 && (list.length === 0 || site.repairs.isRescuing)
   const paste = onlyExpired ? 'expired' : isEmptied ? 'all' : 'missing'
   let offset = 0
   let at: number | undefined
