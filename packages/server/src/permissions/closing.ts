@@ -30,10 +30,12 @@ export interface Sender extends Pick<Permission, 'role' | 'source'> {
 
 type Before = { readonly [Part in keyof Closed]: Grants | undefined }
 
-export function closed(before: Before, doubts: Doubts, sender: Sender): Closed {
+/** @param sender undefined if it keeps no role. */
+export function closed(before: Before, doubts: Doubts, sender: Sender | undefined): Closed {
   const rules: Grants = doubts.rules || before.access?.[RULES] !== undefined ? { [RULES]: 'none' } : {}
-  const keepsRole = sender.source.by === 'grant' && before.access !== undefined
-  const kept = doubts.grants ? grantsOfSender(sender) : { ...before.access, ...(!keepsRole && grantsOfSender(sender)) }
+  const keepsRole = sender?.source.by === 'grant' && before.access !== undefined
+  const own = sender === undefined ? {} : grantsOfSender(sender)
+  const kept = doubts.grants ? own : { ...before.access, ...(!keepsRole && own) }
   const others = Object.entries({ ...before.suspended, ...before.access }).filter(([who]) => !Object.hasOwn(kept, who))
   return { access: { ...kept, ...rules }, suspended: { ...Object.fromEntries(others), ...rules } }
 }

@@ -4,7 +4,7 @@
  */
 import type { Principal, Role } from '@joinery/sync'
 import { type Closed, closed } from './closing.ts'
-import type { Grants } from './grant.ts'
+import { type Grants, NO_GRANTS } from './grant.ts'
 import type { Permission } from './permission.ts'
 import type { Permissions } from './permissions.ts'
 import { RULES } from './who.ts'
@@ -72,9 +72,10 @@ export class Rights {
    */
   recovered(principal: Principal, { mayLackGrants, hasWritten }: Recovered): Closed | undefined {
     const { permissions, document, grants, suspended } = this.#options
-    const sender = { ...this.of(principal), principal, hasWritten }
+    // A guest's copy does not show that it still had a role, and the right to create documents is none.
+    const sender = this.#isGuest(principal) ? undefined : { ...this.of(principal), principal, hasWritten }
     // If a non-owner restores the document, suspend its grants, so that it is listed for administrators to review.
-    const lacksOwner = !this.#exists && sender.role !== permissions.ofCreator(principal, document).role
+    const lacksOwner = !sender && permissions.of(principal, document, NO_GRANTS).role !== permissions.ofCreator(principal, document).role
     // Devices keep no record of rule changes, so any rule for other users may be outdated.
     const doubts = { grants: mayLackGrants || lacksOwner, rules: permissions.hasRulesForOthers(principal, document) }
     if (!doubts.grants && !doubts.rules) return undefined

@@ -54,7 +54,7 @@ test('a writer who began it offline as well brings it back without owning it', a
   await site.restore('new id')
   await site.open('ben')
   await expect.poll(() => site.read(), OFTEN).toEqual(['a', 'b', 'offline'])
-  expect([await site.owners(), await site.isClosed(), await site.read('ben')]).toEqual([[], true, await site.read()])
+  expect([await site.owners(), await site.isClosed(), await site.read('ben')]).toEqual([[], true, []])
   expect((await site.call('ben', 'DELETE', 'docs/plan')).status).toBe(403)
 
   const ann = await site.open('ann')
@@ -68,6 +68,23 @@ test('a writer who began it offline as well brings it back without owning it', a
   await site.grant('ann', 'owner')
   await site.open('ann')
   await expect.poll(() => site.read(), OFTEN).toContain('only with ann')
+})
+
+test.each(['writer', 'none'])('somebody whose last role was %s gets none by bringing it back', async (role) => {
+  const site = await startSite()
+  await edit(site, 'ann', 'a')
+  await site.grant('ben', 'writer')
+  await edit(site, 'ben', 'b')
+  const ben = await site.open('ben')
+  await expect.poll(() => ben.doc.status.connection, OFTEN).toBe('live')
+  await site.grant('ben', role)
+  await expect.poll(() => ben.doc.access.role, OFTEN).toBe(role)
+  await ben.close()
+  await site.restore('new id')
+  await site.open('ben')
+  await expect.poll(() => site.read(), OFTEN).toEqual(['a', 'b'])
+  const { documents } = (await site.call('backend', 'GET', 'people/user:ben')).json
+  expect([await site.read('ben'), documents, await site.isClosed()]).toEqual([[], [], true])
 })
 
 test('whoever creates the id anew owns it, and the copy of the first creator is kept and reported', async () => {
