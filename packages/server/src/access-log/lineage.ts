@@ -4,6 +4,7 @@ import { basename, dirname } from 'node:path'
 import { sha256 } from '../sha256.ts'
 import { ServerStartError } from '../start-error.ts'
 import { type LogContent, readHeader, readLog, requireOriginal, UnusableLogError, writeLog } from './log-file.ts'
+import { isReservation } from './records.ts'
 import type { AccessState, SourceLog } from './state.ts'
 
 /**
@@ -39,7 +40,7 @@ export async function sourceOf(log: string): Promise<string | undefined> {
 
 export const asSource = (log: string, { records }: LogContent): SourceLog => ({
   log,
-  digest: sha256('base64url', JSON.stringify(records)),
+  digest: sha256('base64url', JSON.stringify(records.filter((record) => !isReservation(record)))),
 })
 
 export const isUnused = ({ isUnused, applied }: AccessState): boolean => isUnused ?? applied === undefined
@@ -54,8 +55,8 @@ export async function followSource(state: AccessState): Promise<SourceLog | unde
   const { records } = await readLog(source.log)
   const content = { records, continuation: undefined }
   const latest = asSource(source.log, content)
-  if (latest.digest === source.digest) return source
   if (!isUnused(state) || (await sourceOf(log)) === undefined) {
+    if (latest.digest === source.digest) return source
     const folder = dirname(source.log)
     throw new ServerStartError(
       'START_STORE_SUPERSEDED',

@@ -9,7 +9,7 @@ import { crc32 } from 'node:zlib'
 import { syncDirectory } from '@joinery/storage/internal/drivers'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { hasExpired } from '../values/setting-kinds.ts'
-import { type AccessRecord, subjectOf } from './records.ts'
+import { type AccessRecord, isReservation, subjectOf } from './records.ts'
 import type { LogPlace } from './state.ts'
 
 interface Header {
@@ -31,7 +31,7 @@ interface Continuation {
 export interface LogContent {
   /** The last record of each subject, in the order in which the subjects first appear. */
   readonly records: readonly AccessRecord[]
-  /** Where the log continues, unless its own store has written to it since. */
+  /** Where the log continues, unless its own store has changed access since. */
   readonly continuation: Continuation | undefined
 }
 
@@ -46,6 +46,8 @@ const NEWLINE = 10
 const SUM_LENGTH = 8
 /** A smaller log is not worth compacting. */
 const COMPACTED_BYTES_MIN = 1_048_576
+/** A compaction keeps this many of the latest reservations, because it holds the whole log in memory. */
+export const RESERVATIONS_MAX = 50_000
 const LOCK = 'file'
 
 const sumOf = (json: string): string => crc32(json).toString(16).padStart(SUM_LENGTH, '0')
@@ -103,8 +105,11 @@ export async function readLog(path: string, start = 0): Promise<LogContent & { r
     const line = content as Header | AccessRecord | Continuation
     end = offset
     if ('accessLog' in line) continue
-    continuation = 'continuedIn' in line ? line : undefined
-    if (!('continuedIn' in line)) records.set(subjectOf(line), line)
+    if ('continuedIn' in line) continuation = line
+    else {
+      records.set(subjectOf(line), line)
+      if (!isReservation(line)) continuation = undefined
+    }
   }
   return { records: [...records.values()], continuation, end }
 }
@@ -150,7 +155,7 @@ export class LogWriter {
   readonly #mutex = new KeyedMutex()
   /** Undefined once the log is closed or abandoned. */
   #open: { readonly file: FileHandle; readonly header: Header } | undefined
-  #waiting: string[] = []
+  #waiting: AccessRecord[] = []
 
   private constructor(options: LogWriterOptions) {
     this.#options = options
@@ -173,18 +178,23 @@ export class LogWriter {
     return [writer, content]
   }
 
-  /** Resolves when the record is durable, or the log has been abandoned. Concurrent records share a flush. */
+  /**
+   * Resolves when the record is durable, or the log has been abandoned. Concurrent records share a flush. A reservation
+   * is only written, and becomes durable with the next flush.
+   */
   append(record: AccessRecord): Promise<void> {
     const { path, nowMs } = this.#options
-    this.#waiting.push(lineOf(record))
+    this.#waiting.push(record)
     return this.#writing(async ({ file, header }) => {
-      const lines = this.#waiting.splice(0)
-      if (lines.length === 0) return
-      await file.appendFile(lines.join(''))
-      await file.datasync()
-      for (const earlier of header.from) await markContinued(earlier, { continuedIn: path, atMs: nowMs() })
+      const records = this.#waiting.splice(0)
+      if (records.length === 0) return
+      await file.appendFile(records.map(lineOf).join(''))
+      const changesAccess = !records.every(isReservation)
+      if (changesAccess) await file.datasync()
+      const told = changesAccess ? header.from : []
+      for (const earlier of told) await markContinued(earlier, { continuedIn: path, atMs: nowMs() })
       const isLong = (await file.stat()).size > 2 * Math.max(header.compactedBytes, COMPACTED_BYTES_MIN)
-      if (isLong || header.from.length > 0) await this.#compact([])
+      if (isLong || told.length > 0) await this.#compact(changesAccess ? [] : header.from)
     })
   }
 
@@ -193,8 +203,9 @@ export class LogWriter {
     return this.#writing(({ header }) => this.#compact(header.from))
   }
 
-  /** Returns the end of the log, or undefined if it has been abandoned. */
-  place(): Promise<LogPlace | undefined> {
+  /** Flushes the log and returns its end, or undefined if it has been abandoned. */
+  async place(): Promise<LogPlace | undefined> {
+    await this.#writing(({ file }) => file.datasync())
     return this.#mutex.run(LOCK, async () => {
       return this.#open && { file: this.#open.header.file, bytes: (await this.#open.file.stat()).size }
     })
@@ -213,7 +224,9 @@ export class LogWriter {
   async #compact(from: readonly string[]): Promise<void> {
     const { path, nowMs } = this.#options
     const { records, continuation } = await readLog(path)
+    const oldest = new Set(records.filter(isReservation).slice(0, -RESERVATIONS_MAX))
     const isNeeded = (record: AccessRecord): boolean =>
+      !oldest.has(record) &&
       !('name' in record && record.value !== undefined && hasExpired({ ...record, value: record.value }, nowMs()))
     await writeLog(path, { records: records.filter(isNeeded), continuation }, from)
     await this.#close()

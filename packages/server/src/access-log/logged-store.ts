@@ -147,8 +147,12 @@ function recording(store: Store, writer: LogWriter, beforeClose: (hasChanged: bo
     const { key, kind, incarnation } = given
     if (kind === 'begin') {
       const entries = await store.commit(given)
+      const record = recordOf({ key, incarnation, deleted: false, attributes: given.attributes as string })
       // Otherwise a replay would end with the deletion before it, and devices could not bring the document back.
-      await writer.append(recordOf({ key, incarnation, deleted: false, attributes: given.attributes as string }))
+      if (given.expectedVersion > 0) await writer.append(record)
+      // Without an owner, nobody could bring back a document that a replay has begun.
+      else if (Object.values(record.sharing.access ?? {}).includes('owner'))
+        await writer.append({ ...record, isReservation: true })
       return entries
     }
     const head = await unlessDamaged(store.head(key))
@@ -183,11 +187,8 @@ function recording(store: Store, writer: LogWriter, beforeClose: (hasChanged: bo
   return overriding(store, Object.assign(methods, { [LOGGED]: true }))
 }
 
-/**
- * Every change of access has an entry. A document's first commit is not recorded, because its creator's device knows
- * all about it until its access changes.
- */
-function mayChangeAccess({ key, kind, attributes, entries, expectedVersion }: Commit): boolean {
-  const isDescribed = attributes !== undefined && entries.length > 0 && expectedVersion > 0
+/** Every change of access has an entry. */
+function mayChangeAccess({ key, kind, attributes, entries }: Commit): boolean {
+  const isDescribed = attributes !== undefined && entries.length > 0
   return (kind === 'end' || isDescribed) && !isCompanionTenant(key.tenant)
 }

@@ -10,6 +10,8 @@ export type Sharing = Pick<DocumentAttributes, 'access' | 'invitations' | 'suspe
 export interface DocumentRecord extends Pick<DocumentHead, 'key' | 'incarnation' | 'deleted'> {
   readonly type: DocumentAttributes['type']
   readonly sharing: Sharing
+  /** Set if the record only reserves the id of a new document for its creator. It takes no access away. */
+  readonly isReservation?: true
 }
 
 /** A tenant's rules, an API key or a sign-out. It has no value if it was removed. */
@@ -19,6 +21,8 @@ export interface SettingRecord {
 }
 
 export type AccessRecord = DocumentRecord | SettingRecord
+
+export const isReservation = (record: AccessRecord): boolean => 'isReservation' in record
 
 export function sharingOf(head: Pick<DocumentHead, 'attributes'>): Sharing {
   const { access, invitations, suspended } = documentAttributes(head)

@@ -67,7 +67,7 @@ async function replayDocument(
     const isSame = before?.incarnation === record.incarnation
     // Only a record of its deletion ends an incarnation.
     if (!isSame && before?.deleted === false) return
-    if (isSame && before.deleted) continue
+    if (isSame && (before.deleted || record.isReservation)) continue
     // What a damaged store's backup has left out may still be imported, and comes back closed.
     if (!isSame && (!begins || (!record.deleted && (await isLeftOut(store, key, true))))) return
     if (!isSame) await beginEmpty(store, record, { before, time })

@@ -9,7 +9,7 @@ export interface LogPlace {
   readonly bytes: number
 }
 
-/** The log from which a store was filled, with a digest of the records that the store has taken from it. */
+/** The log from which a store was filled, with a digest of the changes of access that the store has taken from it. */
 export interface SourceLog {
   readonly log: string
   readonly digest: string
