@@ -1,10 +1,11 @@
 /** What becomes of later changes of access when an earlier state of a store is put back. */
 import { appendFileSync, copyFileSync, cpSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { defineSchema, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { type PeopleServer, peopleAt, startPeople } from '../../server/test/live/people.ts'
+import { withStore } from './data-helpers.ts'
 import { joineryHere, temporaryDirectory } from './joinery.ts'
 
 const MERGER = { type: 'text', value: 'Merger' }
@@ -117,12 +118,57 @@ test.each(['old', 'new'])('a server replays the log into a copy of the database 
   expect(await accessIn(other(to))).toEqual(CURRENT)
 })
 
-test('a server withdraws the invitations in a copy whose log is lost', async () => {
-  const { at, path, other, accessIn } = await backedUp()
-  await at.sync.close()
-  copyFileSync(path, other().slice('sqlite:'.length))
+/** Replaces a stopped store with a copy of those of its files that have these endings. */
+function replaceWithCopy(path: string, ends: readonly string[]): void {
+  const saved = join(temporaryDirectory(), 'saved')
+  for (const end of ends) cpSync(path + end, saved + end, { recursive: true })
+  removeStore(path)
   rmSync(`${path}.access`, { recursive: true })
-  expect(await accessIn(other())).toEqual({ ...AS_OF_BACKUP, eve: 403 })
+  for (const end of ends) cpSync(saved + end, path + end, { recursive: true })
+}
+
+const UNDECIDED = { code: 'START_STORE_SUPERSEDED', advice: expect.stringContaining('mark-restored') }
+
+test.each([
+  ['sqlite', [''], [], CLOSED],
+  ['sqlite', ['', '.fence', '.access'], ['--as-of-backup'], AS_OF_BACKUP],
+  ['leveldb', [''], ['--as-of-backup'], AS_OF_BACKUP],
+  ['leveldb', ['', '.access'], [], CLOSED],
+])('a copy of %s %j starts only after mark-restored %j', async (kind, ends, flags, access) => {
+  const { at, path, store, accessIn } = await backedUp(kind)
+  await at.sync.close()
+  replaceWithCopy(path, ends)
+  for (const _ of [1, 2]) await expect(startPeople({ store })).rejects.toMatchObject(UNDECIDED)
+  await run('mark-restored', '--store', store, ...flags)
+  expect([await accessIn(store), await keysIn(store)]).toEqual([access, access === CLOSED ? 1 : 0])
+})
+
+test('a copy is recognized even if it keeps the id of the store', async () => {
+  const { at, path, store } = await backedUp()
+  await at.sync.close()
+  copyFileSync(path, `${path}.copy`)
+  renameSync(`${path}.copy`, path)
+  rmSync(`${path}.access`, { recursive: true })
+  await expect(startPeople({ store })).rejects.toMatchObject(UNDECIDED)
+})
+
+test('a copy without its log is neither migrated nor served as an object', async () => {
+  const { at, path, store, other } = await backedUp()
+  await at.sync.close()
+  replaceWithCopy(path, [''])
+  const migrated = await joineryHere(['migrate', '--from', store, '--to', other()])
+  expect(migrated).toMatchObject({ code: 1, stderr: expect.stringContaining('mark-restored') })
+  await withStore(store, (opened) => expect(startPeople({ store: opened })).rejects.toMatchObject(UNDECIDED))
+})
+
+test.each(['is renamed', 'loses its log', 'is marked as restored'])('a store that %s keeps its roles', async (how) => {
+  const { at, path, store, revoke, accessIn } = await backedUp()
+  await revoke(at)
+  const moved = join(temporaryDirectory(), 'moved')
+  if (how === 'is renamed') renameSync(dirname(path), moved)
+  else if (how === 'loses its log') rmSync(`${path}.access`, { recursive: true })
+  else await run('mark-restored', '--store', store)
+  expect(await accessIn(how === 'is renamed' ? `sqlite:${join(moved, 'old')}` : store)).toEqual(CURRENT)
 })
 
 test.each<[string, (log: string) => void]>([
@@ -298,4 +344,38 @@ test('devices bring back lost edits and documents to the roles of today, and not
   await visit('ann', 'later')
   await expect.poll(async () => (await server.call('cleo', 'GET', 'docs/later')).json.value?.body).toContain('secret')
   expect([await statusOf(server, 'ben', 'later'), await statusOf(server, 'ann', 'later-gone')]).toEqual([403, 410])
+})
+
+test('nobody can take the id of a private document that the backup lacks, and its creator brings it back', async () => {
+  const folder = temporaryDirectory()
+  const [store, other, file] = [`sqlite:${folder}/old`, `sqlite:${folder}/new`, join(folder, 'backup')]
+  const [schema, medium] = [defineSchema({ body: text() }), memoryMedium()]
+  const old = await startPeople({ store })
+  await run('backup', '--store', store, file)
+  await run('restore', file, '--store', other)
+  const ann = old.client('ann', { storage: memoryStore({ medium }) })
+  const doc = ann.open('diary', schema)
+  await doc.loaded
+  doc.change((root) => root.body.insert(0, 'secret'))
+  await doc.saved()
+  await ann.close()
+  await old.sync.close()
+  const server = await startPeople({ store: other })
+  expect((await server.call('eve', 'PUT', 'docs/diary', MERGER)).status).toBe(403)
+  server.client('ann', { storage: memoryStore({ medium }) }).open('diary', schema)
+  await expect.poll(async () => (await server.call('ann', 'GET', 'docs/diary')).json.value).toEqual({ body: 'secret' })
+  expect((await server.call('backend', 'GET', 'access/closed')).json.documents).toEqual([])
+})
+
+test('new documents make neither a rehearsal nor its source outdated', async () => {
+  const { at, store, file, other } = await backedUp()
+  await at.call('backend', 'PUT', 'access/rules', { documents: 'new*', who: 'user:ann', role: 'writer' })
+  await at.sync.close()
+  await run('restore', file, '--store', other())
+  for (const [index, url] of [other(), store, other()].entries()) {
+    const server = await startPeople({ store: url })
+    expect((await server.call('ann', 'PUT', `docs/new${index}`, MERGER)).status).toBe(201)
+    await server.sync.close()
+  }
+  expect(await run('restore', file, '--store', other('third'))).toContain('Replayed')
 })

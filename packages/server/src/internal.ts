@@ -2,7 +2,7 @@
 
 export { UnusableLogError } from './access-log/log-file.ts'
 export { withExistingAccessLog } from './access-log/logged-store.ts'
-export type { RestoredAccess } from './access-log/restored-access.ts'
+export { type RestoredAccess, requireKnownAccess, restoreAccessInPlace } from './access-log/restored-access.ts'
 export type { Admin, Changes, Inspection } from './admin/admin.ts'
 export { BackupConflictError } from './admin/backup-settings.ts'
 export { importInto, migrateInto, restoreBackups } from './admin/fill.ts'

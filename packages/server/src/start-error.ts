@@ -4,7 +4,7 @@ export type ServerStartErrorCode =
   | 'START_TOKENS_INVALID'
   /** The token key set file cannot be read, or is not a JSON Web Key Set. */
   | 'START_KEY_SET_INVALID'
-  /** The store lacks changes of access that were made in its source, or in a store restored or migrated from it. */
+  /** The store lacks changes of access that were made in a related store, or is a copy without its access log. */
   | 'START_STORE_SUPERSEDED'
 
 /** Thrown when a server cannot start, with advice for the operator. */

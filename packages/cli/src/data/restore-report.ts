@@ -10,7 +10,7 @@ const AS_OF_BACKUP = `Keys, roles, invitations and deleted documents are as of t
 before people connect.
 `
 
-function accessReport(access: RestoredAccess): string {
+export function accessReport(access: RestoredAccess): string {
   if (access.type === 'as-of-backup') return AS_OF_BACKUP
   if (access.type === 'replayed') {
     const { documents, settings, deletions } = access.replayed
@@ -23,8 +23,11 @@ ${undelete}`
   return `Access may have been revoked since the backup, and ${printable(access.reason)}. Everybody is signed out.
   Documents closed: ${documents}. Invitations withdrawn: ${invitations}. API keys revoked: ${keys}. Rules for owners of all documents removed: ${rules}.
 Create a key, correct the rules, repeat later deletions, and confirm the roles with joinery access reopen.
-Or restore into an empty store again: with --access-log if you have the log, or --as-of-backup if nothing was revoked.
 `
 }
 
-export const restoreReport = (access: RestoredAccess): string => accessReport(access) + LOST_COUNTERS
+const RESTORE_AGAIN = `Or restore into an empty store again: with --access-log if you have the log, or --as-of-backup if nothing was revoked.
+`
+
+export const restoreReport = (access: RestoredAccess): string =>
+  accessReport(access) + (access.type === 'closed' ? RESTORE_AGAIN : '') + LOST_COUNTERS

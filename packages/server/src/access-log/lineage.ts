@@ -78,3 +78,14 @@ export function requireNoSuccessor({ continuation }: LogContent): void {
     `If that store was only a rehearsal, remove ${folder} instead.`,
   )
 }
+
+/** The refusal to use a copy of a store without its log. Only the operator knows whether the copy is the latest. */
+export function outdatedCopyError(cause: UnusableLogError): ServerStartError {
+  const error = new ServerStartError(
+    'START_STORE_SUPERSEDED',
+    `this store is a copy, so it may lack later revocations, and ${cause.message}: run joinery mark-restored`,
+    `If it is an earlier copy, joinery mark-restored --store URL closes all documents and revokes all keys and tokens.
+If you have only moved the store, joinery mark-restored --store URL --as-of-backup keeps its keys and roles.`,
+  )
+  return Object.assign(error, { cause })
+}

@@ -57,7 +57,8 @@ function lineOf(content: Header | AccessRecord | Continuation): string {
   return `${sumOf(json)} ${json}\n`
 }
 
-const identityOf = ({ ino, birthtimeNs }: BigIntStats): string => `${ino}-${birthtimeNs}`
+/** Tells a file from its copies. An inode number alone may be reused. */
+export const identityOf = ({ ino, birthtimeNs }: BigIntStats): string => `${ino}-${birthtimeNs}`
 
 const isAbsent = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT'
 

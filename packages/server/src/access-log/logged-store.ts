@@ -1,13 +1,14 @@
 /** Opens the access log beside a store, and records every change of access there before the store has it. */
 import { randomBytes } from 'node:crypto'
-import { mkdir, realpath } from 'node:fs/promises'
+import { mkdir, realpath, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { type Commit, type LogEntry, requireFinished, type Store } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
 import { overriding, unlessDamaged } from '../documents/watched-store.ts'
 import { kindOf } from '../values/setting-kinds.ts'
-import { followSource, isOriginal, isUnused, readCurrentLog, requireNoSuccessor } from './lineage.ts'
+import { followSource, isOriginal, isUnused, outdatedCopyError, readCurrentLog, requireNoSuccessor } from './lineage.ts'
 import {
+  identityOf,
   type LogContent,
   LogWriter,
   type LogWriterOptions,
@@ -40,13 +41,16 @@ export async function logBeside(storePath: string, like?: string): Promise<strin
 
 /**
  * Prepares a store for a server: applies what its log has and it lacks, as after a crash or if an earlier copy was put
- * back, or else starts a new log. Closing the result closes the log and the store.
+ * back, or else starts a new log. Throws `ServerStartError` for a copy whose log is unusable. Closing the result closes
+ * the log and the store.
  */
 export async function withAccessLog(store: Store, options: LoggedStoreOptions): Promise<Store> {
   const { nowMs, onWarning } = options
   await requireFinished(store)
   const state = await readAccessState(store)
   const hasNewId = state !== undefined && state.storeId !== store.identity.storeId
+  const storeFile = identityOf(await stat(options.path, { bigint: true }))
+  const isCopy = hasNewId || (state?.storeFile ?? storeFile) !== storeFile
   let source = state?.source
   const follow = async () => {
     source = state && (await followSource(state))
@@ -54,6 +58,7 @@ export async function withAccessLog(store: Store, options: LoggedStoreOptions): 
   }
   const found = await follow().catch((error: unknown) => {
     if (!(error instanceof UnusableLogError)) throw error
+    if (isCopy) throw outdatedCopyError(error)
     onWarning(`${error.message}: starting a new access log, so make a new backup`, error)
     return undefined
   })
@@ -65,7 +70,7 @@ export async function withAccessLog(store: Store, options: LoggedStoreOptions): 
   // A store that has taken the path of its source continues that log.
   if (found === undefined || source?.log === log) source = undefined
   const noteApplied = async (flags?: Pick<AccessState, 'isStopped' | 'isUnused'>) =>
-    writeAccessState(store, { log, applied: await writer.place(), replayedAtMs, source, ...flags })
+    writeAccessState(store, { storeFile, log, applied: await writer.place(), replayedAtMs, source, ...flags })
   try {
     if (state?.isStopped) requireNoSuccessor(content)
     await replay(store, content.records, { nowMs, begins: true })
@@ -100,7 +105,10 @@ async function newLog(state: AccessState | undefined, { path, onWarning }: Logge
 /** For a store that is served without knowing its path. A log that it had before will lack its changes. */
 export async function withoutAccessLog(store: Store, atMs: number): Promise<Store> {
   const state = await readAccessState(store)
-  if (state?.log !== undefined) await markContinued(state.log, { continuedIn: 'a server without an access log', atMs })
+  if (state?.log === undefined) return store
+  if (state.storeId !== store.identity.storeId)
+    throw outdatedCopyError(new UnusableLogError('a store that is passed as an object cannot use its access log'))
+  await markContinued(state.log, { continuedIn: 'a server without an access log', atMs })
   return store
 }
 
@@ -122,7 +130,7 @@ export async function withExistingAccessLog(store: Store, options: LoggedStoreOp
     const found = await continuedLog(await readAccessState(store), options)
     return found === undefined ? store : recording(store, found.opened[0], async () => {})
   } catch (error) {
-    // The next server starts a new log, and says so.
+    // The next server starts a new log and says so, or refuses to start.
     if (error instanceof UnusableLogError) return store
     throw error
   }

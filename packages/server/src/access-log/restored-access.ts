@@ -1,11 +1,11 @@
-/** Gives a store that a restore or migration has filled the access of today, or else closes it. */
+/** Gives a store that was restored, migrated or copied the access of today, or else closes it. */
 import { basename, join } from 'node:path'
 import type { ArchiveHeader } from '@joinery/storage/archive'
 import type { Store } from '@joinery/sync'
 import { tenantOfSetting } from '../admin/backup-settings.ts'
-import { asSource, readCurrentLog, sourceOf } from './lineage.ts'
+import { asSource, outdatedCopyError, readCurrentLog, sourceOf } from './lineage.ts'
 import { type LogContent, markContinued, readLog, UnusableLogError, writeLog } from './log-file.ts'
-import { EMPTY_LOG, logBeside } from './logged-store.ts'
+import { EMPTY_LOG, type LoggedStoreOptions, logBeside, withAccessLog } from './logged-store.ts'
 import type { AccessRecord } from './records.ts'
 import { type Replayed, replay } from './replay.ts'
 import { readAccessState, writeAccessState } from './state.ts'
@@ -93,6 +93,35 @@ function replayInto({ store, path, nowMs }: Filled, records: readonly AccessReco
 function isOf(tenant: string, record: AccessRecord): boolean {
   if ('key' in record) return record.key.tenant === tenant
   return record.value === undefined || (tenantOfSetting(record.name, record.value) ?? tenant) === tenant
+}
+
+/**
+ * Settles the access of a store that has just been given a new id. If its log is usable, replays it as a server would,
+ * closes the store, and returns undefined. Otherwise the result is that of a restore without a log.
+ */
+export async function restoreAccessInPlace(
+  store: Store,
+  { asOfBackup, ...options }: LoggedStoreOptions & Pick<AccessChoice, 'asOfBackup'>,
+): Promise<RestoredAccess | undefined> {
+  const { log } = (await readAccessState(store)) ?? {}
+  if (log === undefined) return undefined
+  const unusable = await withAccessLog(store, options).then(
+    (logged) => logged.close(),
+    (error: Error) => (error.cause instanceof UnusableLogError ? error.cause : Promise.reject(error)),
+  )
+  if (!unusable) return undefined
+  const closed = asOfBackup ? undefined : await closeAccess(store, options.nowMs())
+  await startLog({ ...options, store }, { content: EMPTY_LOG, from: [log] })
+  return closed ? { type: 'closed', closed, reason: unusable.message } : { type: 'as-of-backup' }
+}
+
+/** Throws `ServerStartError` if a store is a copy without its log. A migration would hide that from the server. */
+export async function requireKnownAccess(store: Store, nowMs: number): Promise<void> {
+  const state = await readAccessState(store)
+  if (state?.log === undefined || state.storeId === store.identity.storeId) return
+  await readCurrentLog(state.log, undefined, nowMs).catch((error: unknown) => {
+    throw error instanceof UnusableLogError ? outdatedCopyError(error) : error
+  })
 }
 
 /** Takes a store's log along to the store that replaces it. */

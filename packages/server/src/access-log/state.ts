@@ -18,6 +18,8 @@ export interface SourceLog {
 export interface AccessState {
   /** The id that the store had when this was written. With another id, the store may have gone back since. */
   readonly storeId: string
+  /** Identifies the store's file or folder, because a copy that reuses inode numbers can keep the id. */
+  readonly storeFile?: string | undefined
   /** The path of the log. Absent if the store has none. */
   readonly log?: string | undefined
   /** The store has all records before this place. */

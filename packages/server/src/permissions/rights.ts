@@ -75,7 +75,8 @@ export class Rights {
     // A guest's copy does not show that it still had a role, and the right to create documents is none.
     const sender = this.#isGuest(principal) ? undefined : { ...this.of(principal), principal, hasWritten }
     // If a non-owner restores the document, suspend its grants, so that it is listed for administrators to review.
-    const lacksOwner = !sender && permissions.of(principal, document, NO_GRANTS).role !== permissions.ofCreator(principal, document).role
+    const lacksOwner =
+      !sender && permissions.of(principal, document, NO_GRANTS).role !== permissions.ofCreator(principal, document).role
     // Devices keep no record of rule changes, so any rule for other users may be outdated.
     const doubts = { grants: mayLackGrants || lacksOwner, rules: permissions.hasRulesForOthers(principal, document) }
     if (!doubts.grants && !doubts.rules) return undefined

@@ -1,3 +1,4 @@
+// Integration test: a log of many records.
 /** The size of an access log. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-import { migrateInto, Resources, SourceFiles } from '@joinery/server/internal'
+import { migrateInto, Resources, requireKnownAccess, SourceFiles } from '@joinery/server/internal'
 import { storePath } from '@joinery/storage/url'
 import { requireFinished } from '@joinery/sync'
 import { openDirectly, storeTarget, warnIfIncomplete } from '../../admin/direct.ts'
@@ -26,6 +26,7 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
   try {
     const source = owned.add(await openDirectly(from, {}, environment))
     await requireFinished(source.store)
+    await requireKnownAccess(source.store, nowMs())
     warnIfIncomplete(await source.missingWrites(), environment)
     const storage = options.files === false ? undefined : owned.add(await source.openFiles(undefined))
     const files = new SourceFiles(storage, {}, pieceCounter('copying files', { shown, signal }))
