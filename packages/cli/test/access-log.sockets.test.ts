@@ -127,7 +127,7 @@ function replaceWithCopy(path: string, ends: readonly string[]): void {
   for (const end of ends) cpSync(saved + end, path + end, { recursive: true })
 }
 
-const UNDECIDED = { code: 'START_STORE_SUPERSEDED', advice: expect.stringContaining('mark-restored') }
+const UNDECIDED = { code: 'START_STORE_SUPERSEDED', message: expect.stringContaining('mark-restored') }
 
 test.each([
   ['sqlite', [''], [], CLOSED],

@@ -83,9 +83,8 @@ export function requireNoSuccessor({ continuation }: LogContent): void {
 export function outdatedCopyError(cause: UnusableLogError): ServerStartError {
   const error = new ServerStartError(
     'START_STORE_SUPERSEDED',
-    `this store is a copy, so it may lack later revocations, and ${cause.message}: run joinery mark-restored`,
-    `If it is an earlier copy, joinery mark-restored --store URL closes all documents and revokes all keys and tokens.
-If you have only moved the store, joinery mark-restored --store URL --as-of-backup keeps its keys and roles.`,
+    'this store is a copy without its access log: run joinery mark-restored, with --as-of-backup if it is the latest copy',
+    `Pass the store as --store. Without --as-of-backup, the command closes all documents and revokes all keys and tokens, because ${cause.message}.`,
   )
   return Object.assign(error, { cause })
 }

@@ -9,7 +9,7 @@ import { crc32 } from 'node:zlib'
 import { syncDirectory } from '@joinery/storage/internal/drivers'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { hasExpired } from '../values/setting-kinds.ts'
-import { type AccessRecord, isReservation, subjectOf } from './records.ts'
+import { type AccessRecord, type DocumentRecord, isReservation, subjectOf } from './records.ts'
 import type { LogPlace } from './state.ts'
 
 interface Header {
@@ -179,10 +179,15 @@ export class LogWriter {
     return [writer, content]
   }
 
-  /**
-   * Resolves when the record is durable, or the log has been abandoned. Concurrent records share a flush. A reservation
-   * is only written, and becomes durable with the next flush.
-   */
+  /** Appends a reservation in the background. It becomes durable with the next flush. */
+  reserve(record: DocumentRecord): void {
+    const { path, onWarning } = this.#options
+    this.append({ ...record, isReservation: true }).catch((cause: unknown) =>
+      onWarning(`the access log ${path} cannot be written`, cause),
+    )
+  }
+
+  /** Resolves when a change of access is durable, or the log has been abandoned. Concurrent records share a flush. */
   append(record: AccessRecord): Promise<void> {
     const { path, nowMs } = this.#options
     this.#waiting.push(record)

@@ -159,8 +159,7 @@ function recording(store: Store, writer: LogWriter, beforeClose: (hasChanged: bo
       // Otherwise a replay would end with the deletion before it, and devices could not bring the document back.
       if (given.expectedVersion > 0) await writer.append(record)
       // Without an owner, nobody could bring back a document that a replay has begun.
-      else if (Object.values(record.sharing.access ?? {}).includes('owner'))
-        await writer.append({ ...record, isReservation: true })
+      else if (Object.values(record.sharing.access ?? {}).includes('owner')) writer.reserve(record)
       return entries
     }
     const head = await unlessDamaged(store.head(key))

@@ -21,9 +21,13 @@ test('a compaction drops the oldest reservations, and no change of access', asyn
   const path = join(folder, 'log')
   await writeLog(path, { records: [], continuation: undefined }, [])
   const [writer] = await LogWriter.open({ path, nowMs: () => 0, onWarning: expect.unreachable }, undefined)
-  const reserved = Array.from({ length: RESERVATIONS_MAX + 2 }, (_, id) => ({ ...shared(id), isReservation: true }))
-  await Promise.all([...reserved, shared(0)].map((record) => writer.append(record)))
+  for (let id = 0; id < RESERVATIONS_MAX + 2; id += 1) writer.reserve(shared(id))
+  await writer.append(shared(0))
   await writer.close()
   const { records } = await readLog(path)
-  expect([records.length, ...records.slice(0, 2)]).toEqual([RESERVATIONS_MAX + 1, shared(0), reserved[2]])
+  expect([records.length, ...records.slice(0, 2)]).toEqual([
+    RESERVATIONS_MAX + 1,
+    shared(0),
+    { ...shared(2), isReservation: true },
+  ])
 })

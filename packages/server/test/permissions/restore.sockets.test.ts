@@ -63,10 +63,7 @@ async function sharedAfterBackup(): ReturnType<typeof site> {
   return at
 }
 
-test.each([
-  ['ben', [{ who: 'user:ben', role: 'reader' }]],
-  ['backend', []],
-])('a document that the backup lacks comes back closed and without an owner from %s', async (who, grants) => {
+test.each(['ben', 'backend'])('a missing document comes back closed and without an owner from %s', async (who) => {
   const at = await sharedAfterBackup()
   const { logged } = await at.restore()
   at.open(who)
@@ -74,7 +71,7 @@ test.each([
   expect(await at.notesOf('cleo')).toBe(403)
   expect(logged.join('')).toContain('was recovered but is closed')
   const closed = async () => (await at.call('backend', 'GET', 'access/closed')).json.documents
-  expect(await closed()).toEqual([{ id: 'plan', grants, suspended: [] }])
+  expect(await closed()).toEqual([{ id: 'plan', grants: [], suspended: [] }])
   expect((await at.call('ben', 'GET', 'access/closed')).status).toBe(403)
   expect((await at.call('ben', 'PUT', `${PLAN}/access/user:ben`, { role: 'owner' })).status).toBe(403)
   await at.grant('user:ann', 'owner', 'backend')
