@@ -45,7 +45,7 @@ function sharedCopy() {
   server.apply(change)
   doc.apply(server.change(() => {}, { evenIfEmpty: true }) as Uint8Array)
   const entries = [doc.actor.id, server.actor.id].map((actor) => [actor, doc.known(actor)] as const)
-  const from: From = { by: 'vector', incarnation: 'life', entries, owns: false }
+  const from: From = { by: 'vector', incarnation: 'life', entries, owns: true }
   return { from, snapshot: doc.snapshot(), changes: encodeBundle([change]) }
 }
 
