@@ -1,5 +1,6 @@
 /** A simulated node that stores only its share of the documents. */
-import { type Actor, KIND_CHANGE } from '@joinery/core'
+import type { Actor } from '@joinery/core'
+import { isChange } from '@joinery/core/internal'
 import {
   type DropRecord,
   type EpochRecord,
@@ -88,13 +89,12 @@ export class PlacedSimNode extends SimNode {
    * A node can have documents from before a rule. Until it drops them, it may finish the writes that it had accepted,
    * rewrite what it has and pass on credits, but it must not add other changes.
    */
-  mayWrite({ document, parts }: IncarnationWrite): boolean {
+  mayWrite({ document, kind, parts }: IncarnationWrite): boolean {
     if (this.mayStore(document)) return true
     const isFinishing = this.#options.schedule.nowMs < this.#announcedMs + RETRIES_MS
-    return (
-      this.#held.has(document) &&
-      (isFinishing || document.endsWith(STOCK) || parts.every(([kind]) => kind !== KIND_CHANGE))
-    )
+    // It may have had a document only in memory, with changes that wait for others. A tombstone has no content.
+    if (isFinishing && kind === 'end' && parts.length === 1) return true
+    return this.#held.has(document) && (isFinishing || document.endsWith(STOCK) || !parts.some(isChange))
   }
 
   holds(document: string): boolean {
