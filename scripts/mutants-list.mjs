@@ -154,7 +154,7 @@ export const mutants = [
   {
     name: 'blocked-changes-applied-at-once',
     file: `${core}/document/past.ts`,
-    find: 'return deps.find((dep) => this.known(dep.actor) < dep.counter)',
+    find: 'return deps.find((dep) => this.reach(dep.actor) < dep.counter)',
     replace: 'return undefined',
     tests: documents,
     only: 'document orset|document ormap of orset|document text',

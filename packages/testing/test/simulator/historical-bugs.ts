@@ -33,7 +33,7 @@ export const historicalBugs: readonly HistoricalBug[] = [
     system: 'Akka.NET PR #8220, Riak DT #99',
     what: 'A change is applied although its dependencies are missing.',
     file: 'packages/core/src/document/past.ts',
-    find: 'return deps.find((dep) => this.known(dep.actor) < dep.counter)',
+    find: 'return deps.find((dep) => this.reach(dep.actor) < dep.counter)',
     replace: 'return deps.find(() => false)',
     history: { seed: 3, scenario: 'partition' },
   },
