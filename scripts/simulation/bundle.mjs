@@ -14,7 +14,7 @@ const cache = join(root, 'node_modules/.cache/simulation')
 
 /** The imports that the files in `substitutes/` replace. */
 const SUBSTITUTES = {
-  indexeddb: /^@joinery\/storage\/internal\/(indexeddb-(anchor|existing|reader)|page-store)$/,
+  indexeddb: /^@joinery\/storage\/internal\/(indexeddb-(anchor|existing|format-5|reader)|page-store)$/,
   'load-later': /client\/src\/common\/load-later\.ts$/,
   sessions: /server\/src\/http\/sessions\.ts$/,
   'worker-sockets': /server\/src\/cloudflare\/sockets\/platform\.ts$/,

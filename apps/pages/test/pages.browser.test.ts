@@ -75,8 +75,8 @@ const keeps = (page: Page, address: string): Promise<boolean> =>
         Object.assign(request, { onsuccess: () => resolve(request.result), onerror: reject }),
       )
     // To open it before the application does would make an empty one.
-    if (!(await indexedDB.databases()).some(({ name }) => name === 'joinery-pages:joinery-pages')) return false
-    const database = await answer(indexedDB.open('joinery-pages:joinery-pages'))
+    if (!(await indexedDB.databases()).some(({ name }) => name === 'joinery-6:joinery-pages')) return false
+    const database = await answer(indexedDB.open('joinery-6:joinery-pages'))
     const heads = await answer(database.transaction('heads').objectStore('heads').getAllKeys())
     database.close()
     return heads.some((head) => JSON.stringify(head).includes(`page-${id}`))

@@ -115,7 +115,7 @@ async function writePage(page: Page, button: string, marker: string): Promise<vo
   // A transaction keeps IndexedDB busy, so that the edit is not stored before the reload on any machine.
   const reloaded = page.waitForEvent('load')
   await page.evaluate((text) => {
-    const opening = indexedDB.open('joinery-pages:joinery-pages-ann')
+    const opening = indexedDB.open('joinery-6:joinery-pages-ann')
     opening.onsuccess = () => {
       const names = Array.from(opening.result.objectStoreNames)
       const busy = opening.result.transaction(names, 'readwrite').objectStore(`${names[0]}`)

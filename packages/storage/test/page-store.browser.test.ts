@@ -1,6 +1,6 @@
 /** The store of clients, which several pages have open at once. */
 import { randomBytes } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import type { Commit, Store } from '@joinery/sync'
 import { expect, test } from 'vitest'
 import { memoryStore } from '../src/memory.ts'
@@ -14,7 +14,9 @@ const key = { tenant: 'tenant', id: 'dóc' }
 const all = { after: 0, limit: 100 }
 const snapshot = { version: 2, incarnation: 'one', bytes: new Uint8Array(100).fill(7), attributes: 'at 2' }
 const goldenFile = new URL('golden/indexeddb-format-5.golden.json', import.meta.url)
-const golden = (): Dump => JSON.parse(readFileSync(goldenFile, 'utf8'))
+const format5 = (): Dump => JSON.parse(readFileSync(goldenFile, 'utf8'))
+/** Format 6 has the rows of format 5. */
+const golden = (): Dump => ({ ...format5(), version: 6 })
 
 function commit(expectedVersion: number, count = 1): Commit {
   const entries = Array.from({ length: count }, (_, i) => ({
@@ -38,7 +40,7 @@ function contents(store: Omit<Store, 'lost'>): Promise<unknown[]> {
 
 async function open(name: string, from?: Dump, compress = false) {
   const page = await newPage()
-  if (from) await restore(page, `joinery-pages:${name}`, from)
+  if (from) await restore(page, `joinery-6:${name}`, from)
   return { page, store: await openIn(page, { name, compress }) }
 }
 
@@ -48,7 +50,7 @@ test.each([false, true])('another page reads what a memory store would have (com
   expect(two.store.identity).toEqual({ storeId: one.store.identity.storeId, continuous: true })
   for (const store of [one.store, model]) await fill(store)
   expect(await contents(two.store)).toEqual(await contents(model))
-  const log = async () => (await dump(one.page, `joinery-pages:${compress}`)).stores.log!.entries
+  const log = async () => (await dump(one.page, `joinery-6:${compress}`)).stores.log!.entries
   expect(JSON.stringify(await log()).includes('07'.repeat(100))).toBe(!compress)
   for (const store of [one.store, model]) await store.commit({ ...commit(7), kind: 'end' })
   expect(await contents(two.store)).toEqual(await contents(model))
@@ -66,13 +68,32 @@ test('of two pages that commit the same version, one gets a conflict', async () 
   expect((await Promise.all(outcomes)).sort()).toEqual(['STORE_CONFLICT', 'stored'])
 })
 
-test('writes and reads format 5', async () => {
+test('writes and reads format 6', async () => {
   const { page, store } = await open('written')
   await fill(store)
-  const text = JSON.stringify(await dump(page, 'joinery-pages:written'), null, 2).replace(store.identity.storeId, 'id')
-  if (process.env.JOINERY_UPDATE_GOLDEN) writeFileSync(goldenFile, `${text}\n`)
+  const text = JSON.stringify(await dump(page, 'joinery-6:written'), null, 2).replace(store.identity.storeId, 'id')
   expect(JSON.parse(text)).toEqual(golden())
   expect(await contents((await open('read', golden())).store)).toEqual(await contents(store))
+})
+
+test('reads format 5 for its import', async () => {
+  const page = await newPage()
+  await restore(page, 'joinery-pages:earlier', format5())
+  const model = memoryStore()
+  await fill(model)
+  const found = await page.evaluate(() =>
+    (globalThis as unknown as { storePage: StorePage }).storePage.read('earlier', 5),
+  )
+  expect(found).toEqual({
+    values: await model.values(''),
+    contents: [
+      {
+        head: await model.head(key),
+        snapshot: await model.snapshot(key),
+        log: await model.log(key, { ...all, after: 2 }),
+      },
+    ],
+  })
 })
 
 test('reports altered and missing rows', async () => {
@@ -89,19 +110,19 @@ test('reports altered and missing rows', async () => {
   })
   const page = await newPage()
   for (const [i, damaged] of [...altered, ...missing].entries()) {
-    await restore(page, `joinery-pages:damaged ${i}`, damaged)
+    await restore(page, `joinery-6:damaged ${i}`, damaged)
     const store = await openIn(page, { name: `damaged ${i}` })
     await expect(store.snapshot(key).then(() => store.log(key, all))).rejects.toMatchObject({ code: 'STORE_DAMAGED' })
   }
 })
 
 test('refuses a newer format', async () => {
-  await expect(open('newer', { ...golden(), version: 6 })).rejects.toMatchObject({ code: 'STORE_FORMAT' })
+  await expect(open('newer', { ...golden(), version: 7 })).rejects.toMatchObject({ code: 'STORE_FORMAT' })
 })
 
 test('is lost with its database, and then opens as another store', async () => {
   const { page, store } = await open('gone')
-  await page.evaluate(() => void indexedDB.deleteDatabase('joinery-pages:gone'))
+  await page.evaluate(() => void indexedDB.deleteDatabase('joinery-6:gone'))
   expect(await store.lost()).toBe('STORE_GONE')
   await expect(store.commit(commit(0))).rejects.toMatchObject({ code: 'STORE_GONE' })
   expect((await open('gone')).store.identity.storeId).not.toBe(store.identity.storeId)

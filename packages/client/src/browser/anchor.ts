@@ -5,6 +5,7 @@
  */
 
 import { watchAnchor } from '@joinery/storage/internal/indexeddb-anchor'
+import { format5Name } from '@joinery/storage/internal/indexeddb-existing'
 import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import {
   openPageStore,
@@ -17,7 +18,7 @@ import type { Bus } from '../tabs/bus.ts'
 import { removeKeys } from './local-write-ahead.ts'
 import { earlierKeys } from './migrations/keys.ts'
 
-const NAME = 'client/anchor'
+export const ANCHOR_NAME = 'client/anchor'
 
 interface AnchoredPage {
   readonly name: string
@@ -32,6 +33,8 @@ export interface StoreInPage extends AnchoredPage {
   /** Undefined without Web Locks. */
   readonly locks: LockManager | undefined
   readonly store: Store
+  /** Aborted when the store is closed or lost. */
+  readonly signal: AbortSignal
 }
 
 /** @param creates whether a store that has no anchor gets one. */
@@ -46,20 +49,20 @@ export async function openAnchored(
     isErased = true
     removeKeys(name)
     for (const key of earlierKeys(name)) localStorage.removeItem(key)
-    factory.deleteDatabase(pageDatabaseName(name))
+    for (const nameOf of [format5Name, pageDatabaseName]) factory.deleteDatabase(nameOf(name))
   }
   const release = await bus?.hold('anchor')
   let store: PageStore | undefined
   try {
     store = await openPageStore(options)
-    const known = await store.value(NAME)
+    const known = await store.value(ANCHOR_NAME)
     if (!known && !creates) return store
     const id = await withTimeout(answerMsMax, watchAnchor(factory, name, erase)).catch(() => {
       // Without a readable anchor nothing proves a deletion, so the store is kept and later takes any anchor.
       return undefined
     })
     if (known && id && known !== id) erase()
-    else if (known !== id) await store.setValue(NAME, id)
+    else if (known !== id) await store.setValue(ANCHOR_NAME, id)
     if (!isErased) return store
   } catch (error) {
     await store?.close()

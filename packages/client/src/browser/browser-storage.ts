@@ -1,5 +1,5 @@
 /** Browser storage, shared by all tabs of an application. */
-import { hasValues } from '@joinery/storage/internal/indexeddb-existing'
+import { format5Name, hasValues } from '@joinery/storage/internal/indexeddb-existing'
 import { ANSWER_MS_MAX, withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import type { PageStoreOptions } from '@joinery/storage/internal/page-store'
 import { type Store, StoreError } from '@joinery/sync'
@@ -51,6 +51,9 @@ function storageOf(options: BrowserStorageOptions, createsAnchor: boolean): Stor
   const shared = tabsPlatform(platform)
   const bus = shared && new Bus(name, shared)
   let joined: Promise<unknown> | undefined
+  // A service worker may be unable to load chunks. It works without earlier data until a page has imported that,
+  // unless it needs the device's id from there.
+  let isImportOptional = 'ServiceWorkerGlobalScope' in globalThis
 
   async function requirePlatform(): Promise<IDBFactory> {
     try {
@@ -68,12 +71,11 @@ function storageOf(options: BrowserStorageOptions, createsAnchor: boolean): Stor
     const life = new AbortController()
     const close = () => opened.close().then(() => life.abort())
     const store = { ...opened, close } as Store
-    const page = { ...around, store, locks: shared?.locks }
+    const page = { ...around, store, locks: shared?.locks, signal: life.signal }
     void store.lost?.then(close)
     try {
-      if (!bus) await becomeSoleTab({ ...page, signal: life.signal })
-      // A service worker may be unable to load chunks. It works without earlier data until a page has imported that.
-      const isUsable = 'ServiceWorkerGlobalScope' in globalThis || (await store.values(NODES_PREFIX)).length > 0
+      if (!bus) await becomeSoleTab(page)
+      const isUsable = isImportOptional || (await store.values(NODES_PREFIX)).length > 0
       await (isUsable ? withTimeout(answerMsMax, migrate(page)).catch(console.warn) : migrate(page))
       return store
     } catch (error) {
@@ -82,7 +84,12 @@ function storageOf(options: BrowserStorageOptions, createsAnchor: boolean): Stor
     }
   }
 
-  const common = { name, deviceId: storedDeviceId }
+  function readDeviceId(): string | undefined {
+    isImportOptional = false
+    return storedDeviceId.read()
+  }
+
+  const common = { name, deviceId: { ...storedDeviceId, read: readDeviceId } }
   if (!bus) return { ...common, open: () => orNothing(open()), writeAhead: localWriteAhead(name, async () => true) }
   whenPutAside(() => bus.close())
   return {
@@ -97,7 +104,8 @@ function storageOf(options: BrowserStorageOptions, createsAnchor: boolean): Stor
 /** Imports the data of earlier releases. Its code is loaded only if there is any. */
 async function migrate(page: StoreInPage): Promise<void> {
   const { name, factory, answerMsMax } = page
-  if (earlierKeys(name).length === 0 && !(await withTimeout(answerMsMax, hasValues(factory, name)))) return
+  const found = Promise.all([name, format5Name(name)].map((each) => hasValues(factory, each)))
+  if (!(await withTimeout(answerMsMax, found)).includes(true) && earlierKeys(name).length === 0) return
   const { importEarlier } = await loadLater(() => import('./migrations/import-earlier.ts'))
   await importEarlier(page)
 }

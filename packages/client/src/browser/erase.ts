@@ -1,6 +1,6 @@
 /** Erases a browser storage. `DESIGN.md` explains the order. */
 import { ClientError } from '@joinery/http-client/common'
-import { openExisting } from '@joinery/storage/internal/indexeddb-existing'
+import { format5Name, openExisting } from '@joinery/storage/internal/indexeddb-existing'
 import { ANSWER_MS_MAX, withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import { pageDatabaseName } from '@joinery/storage/internal/page-store'
 import { StoreError } from '@joinery/sync'
@@ -51,6 +51,7 @@ async function deleteDatabases(name: string): Promise<void> {
   database?.close()
   // An anchor and a store of formats 1 to 4 both have a mark. Any other database is the application's.
   if (database?.objectStoreNames.contains('mark')) await deleteDatabase(name)
+  await deleteDatabase(format5Name(name))
   await deleteDatabase(pageDatabaseName(name))
 }
 

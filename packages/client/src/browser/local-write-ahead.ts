@@ -8,7 +8,7 @@ import { restoreDeviceIds } from './device-id.ts'
 /** Larger changes skip `localStorage`: encoding one as text takes milliseconds, and only a few would fit. */
 const CHANGE_BYTES_MAX = 1_000_000
 
-const prefixOf = (name: string): string => `joinery-page-edits:${name}/`
+const prefixOf = (name: string): string => `joinery-6-edits:${name}/`
 
 export const keysIn = (texts: Storage, prefix: string): string[] =>
   Object.keys(texts).filter((key) => key.startsWith(prefix))

@@ -1,4 +1,4 @@
-/** The locks and channels that the tabs of one storage share. Their names must never change. */
+/** The locks and channels that the tabs of one storage share. Their names change only with the storage's format. */
 import type { TabChannel } from '../local/storage-provider.ts'
 
 /** The browser APIs through which tabs coordinate. */
@@ -24,7 +24,7 @@ export class Bus {
 
   /** @param name the name of the storage. */
   constructor(name: string, platform: TabsPlatform) {
-    this.#prefix = `joinery-pages:${name}/`
+    this.#prefix = `joinery-6:${name}/`
     this.#platform = platform
   }
 

@@ -4,6 +4,7 @@ import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { DamagedRecordError } from '@joinery/sync/internal/store'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { openFormat5 } from '../../../storage/src/indexeddb/migrations/format-5.ts'
 import { openReader } from '../../../storage/src/indexeddb/migrations/reader.ts'
 import type { StoreInPage } from '../../src/browser/anchor.ts'
 import { importEarlier } from '../../src/browser/migrations/import-earlier.ts'
@@ -16,6 +17,7 @@ import { LocalStorage } from '../support/local-storage.ts'
 import { webLocks } from '../support/locks.ts'
 
 vi.mock('../../../storage/src/indexeddb/migrations/reader.ts', () => ({ openReader: vi.fn() }))
+vi.mock('../../../storage/src/indexeddb/migrations/format-5.ts', () => ({ openFormat5: vi.fn() }))
 
 const schema = defineSchema({ items: list() })
 const all = { limit: 100 }
@@ -44,10 +46,8 @@ const adding =
 const shown = adding()
 const forgetting = (client: Client) => client.forget('doc', { unsent: 'drop' })
 
-function device() {
-  const open = (): Store => Object.assign(memoryStore({ medium: memoryMedium() }), { close: async () => {} })
-  const [earlier, store] = [open(), open()]
-  const reader = {
+function readerOf(earlier: Store) {
+  return {
     async list() {
       const pages = await Promise.all((await earlier.tenants(all)).items.map((each) => earlier.documents(each, all)))
       return { storeId: 'id', values: await earlier.values(''), documents: pages.flatMap(({ items }) => items) }
@@ -56,38 +56,49 @@ function device() {
     close() {},
     clear: vi.fn(async () => {}),
   }
-  vi.mocked(openReader).mockResolvedValue(reader)
+}
+
+function device(format: 4 | 5 = 4) {
+  const open = (): Store => Object.assign(memoryStore({ medium: memoryMedium() }), { close: async () => {} })
+  const [earlier, store] = [open(), open()]
+  const reader = readerOf(earlier)
+  vi.mocked(openReader).mockResolvedValue(format === 4 ? reader : undefined)
+  vi.mocked(openFormat5).mockResolvedValue(format === 5 ? reader : undefined)
   const locks = webLocks()
-  const run = () => importEarlier({ name: 'app', store, locks } as unknown as StoreInPage)
+  const run = () =>
+    importEarlier({ name: 'app', store, locks, signal: new AbortController().signal } as unknown as StoreInPage)
   return { earlier, store, reader, locks, run }
 }
 
 const stash = (store: Store, ...ids: string[]) =>
   store.setValue(`${stashedPrefix('acme', 'doc')}0`, JSON.stringify(ids.map((id) => ({ id, change: id }))))
 
-test('an import that ends at any write is completed by the next one', async () => {
-  for (let count = 0, isDone = false; !isDone; count += 1) {
-    const { earlier, store, reader, run } = device()
-    await visit(earlier, adding('a', 'b'))
-    await stash(earlier, 'refused')
-    await earlier.setValue('client/encrypted/key/pin', 'sealed')
-    let left = count
-    const write = store.setValue.bind(store)
-    store.setValue = (...args) => (left-- === 0 ? Promise.reject(new Error('crash')) : write(...args))
-    isDone = await run().then(
-      () => true,
-      () => false,
-    )
-    left = -1
-    expect([reader.clear.mock.calls.length, (await store.values('client/node/')).length]).toEqual([+isDone, +isDone])
-    await run()
-    expect(await visit(store, shown)).toEqual(['a', 'b'])
-    expect(await loadStashed(store, 'acme', 'doc')).toMatchObject([{ id: 'refused' }])
-    expect(await store.value('client/encrypted/key/pin')).toBe('sealed')
-    await visit(store, forgetting)
-    expect(await visit(store, shown)).toEqual([])
-  }
-})
+test.each([4, 5] as const)(
+  'an import of format %i that ends at any write is completed by the next one',
+  async (format) => {
+    for (let count = 0, isDone = false; !isDone; count += 1) {
+      const { earlier, store, reader, run } = device(format)
+      await visit(earlier, adding('a', 'b'))
+      await stash(earlier, 'refused')
+      await earlier.setValue('client/encrypted/key/pin', 'sealed')
+      let left = count
+      const write = store.setValue.bind(store)
+      store.setValue = (...args) => (left-- === 0 ? Promise.reject(new Error('crash')) : write(...args))
+      isDone = await run().then(
+        () => true,
+        () => false,
+      )
+      left = -1
+      expect([reader.clear.mock.calls.length, (await store.values('client/node/')).length]).toEqual([+isDone, +isDone])
+      await run()
+      expect(await visit(store, shown)).toEqual(['a', 'b'])
+      expect(await loadStashed(store, 'acme', 'doc')).toMatchObject([{ id: 'refused' }])
+      expect(await store.value('client/encrypted/key/pin')).toBe('sealed')
+      await visit(store, forgetting)
+      expect(await visit(store, shown)).toEqual([])
+    }
+  },
+)
 
 test('while an earlier tab owns its database, the storage counts as unavailable', async () => {
   const { earlier, store, reader, locks, run } = device()
@@ -103,6 +114,34 @@ test('while an earlier tab owns its database, the storage counts as unavailable'
   leave()
   await run()
   expect(await visit(store, shown)).toEqual(['a'])
+})
+
+test('a database that is written during its import is imported again before it is deleted', async () => {
+  const { earlier, store, reader, run } = device(5)
+  await visit(earlier, adding('a'))
+  const read = reader.content.getMockImplementation()!
+  reader.content.mockImplementationOnce(async (key) => {
+    const content = await read(key)
+    await visit(earlier, adding('b'))
+    return content
+  })
+  await run()
+  await vi.waitFor(() => expect(reader.clear).toHaveBeenCalledOnce())
+  expect(await visit(store, shown)).toEqual(['a', 'b'])
+})
+
+test('edits that format 5 has imported but not merged are kept, and its notes on sent logs are not', async () => {
+  const [first, second] = [device(4), device(5)]
+  await visit(first.store, adding('a'))
+  await visit(first.earlier, adding('b'))
+  vi.mocked(openReader).mockResolvedValueOnce(first.reader)
+  vi.mocked(openFormat5).mockResolvedValueOnce(undefined)
+  await first.run()
+  await first.store.setValue('client/sent/"acme"', '["1/0/doc"]')
+  Object.assign(second.reader, readerOf(first.store))
+  await second.run()
+  expect(await second.store.values('client/sent/')).toEqual([])
+  expect(await visit(second.store, shown)).toEqual(['a', 'b'])
 })
 
 test('updates whose commit a page had deferred are kept for the edits that depend on them', async () => {

@@ -177,7 +177,7 @@ describe('what a browser does to the storage', () => {
     await tab.page.evaluate(
       ([database, name]) =>
         new Promise<void>((resolve) => {
-          indexedDB.open(`joinery-pages:${database}`).onsuccess = ({ target }) => {
+          indexedDB.open(`joinery-6:${database}`).onsuccess = ({ target }) => {
             const opened = (target as IDBOpenDBRequest).result
             const transaction = opened.transaction(name as string, 'readwrite')
             transaction.objectStore(name as string).openCursor().onsuccess = (event) => {

@@ -100,7 +100,7 @@ it.each([[[]], [['next']]])('saved() waits for edits whose stored document was d
   const { tab, open, line, database } = await editedEarly()
   await tab.app.evaluate(
     (_, name) => new Promise((resolve) => indexedDB.deleteDatabase(name).addEventListener('success', resolve)),
-    `joinery-pages:${database}`,
+    `joinery-6:${database}`,
   )
   await tab.leave()
   line.cut()

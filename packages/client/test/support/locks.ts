@@ -41,5 +41,8 @@ export function webLocks(): LockManager {
       grantNext()
     }
   }
-  return { request } as LockManager
+  const query = async () => ({
+    held: [...held].map(({ name, isShared }) => ({ name, mode: isShared ? 'shared' : 'exclusive' })),
+  })
+  return { request, query } as LockManager
 }

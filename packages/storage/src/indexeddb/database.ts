@@ -1,4 +1,4 @@
-/** Opens a database of format 5, and runs its transactions. */
+/** Opens a database of format 5 or 6, and runs its transactions. */
 import type { StoreIdentity } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 import { possibleLoss } from '../common/loss.ts'
@@ -9,7 +9,6 @@ import { answered } from './request.ts'
 import { afterRunning, timeoutError, withTimeout } from './timeout.ts'
 import { abort, completed } from './transaction-end.ts'
 
-const FORMAT = 5
 /** Every transaction spans all object stores, so calls take effect in the order in which they were made. */
 const STORES = ['heads', 'log', 'values'] as const
 /** The key of the store's id in `heads`. */
@@ -25,8 +24,13 @@ export interface Database {
   close(): Promise<void>
 }
 
-export async function openDatabase(factory: IDBFactory, name: string, answerMsMax: number): Promise<Database> {
-  const request = factory.open(name, FORMAT)
+export async function openDatabase(
+  factory: IDBFactory,
+  name: string,
+  format: number,
+  answerMsMax: number,
+): Promise<Database> {
+  const request = factory.open(name, format)
   request.onupgradeneeded = ({ oldVersion }) => {
     if (oldVersion > 0) return request.transaction!.abort()
     const [heads] = STORES.map((each) => request.result.createObjectStore(each))

@@ -1,6 +1,9 @@
 /** Looks at the databases of an origin without creating or upgrading them. */
 import { answered } from './request.ts'
 
+/** Returns the name of a storage's database of format 5. */
+export const format5Name = (name: string): string => `joinery-pages:${name}`
+
 /** Resolves to undefined if the database does not exist. The connection never blocks an upgrade or a deletion. */
 export function openExisting(factory: IDBFactory, name: string): Promise<IDBDatabase | undefined> {
   return new Promise((resolve, reject) => {
@@ -21,7 +24,7 @@ export async function hasValues(factory: IDBFactory, name: string): Promise<bool
   return !!(await readValues(factory, name, (values) => values.count()))
 }
 
-/** Returns the values whose names start with an ASCII prefix, from every store of formats 2 to 5 in this origin. */
+/** Returns the values whose names start with an ASCII prefix, from every store of formats 2 to 6 in this origin. */
 export async function valuesInOrigin(factory: IDBFactory, prefix: string): Promise<unknown[]> {
   const read = async ({ name = '' }: IDBDatabaseInfo): Promise<unknown[]> =>
     (await readValues(factory, name, (values) => values.getAll(IDBKeyRange.bound(prefix, `${prefix}\uffff`)))) ?? []

@@ -16,7 +16,7 @@ export type PageStore = Pick<
 
 /** Options for opening the store of a page. */
 export interface PageStoreOptions {
-  /** The name of the storage within the origin. Its database, `joinery-pages:NAME`, is created when missing. */
+  /** The name of the storage within the origin. Its database, `joinery-6:NAME`, is created when missing. */
   readonly name: string
   /** `answerMsMax` is how long the browser may leave a request unanswered. Default 10 s. */
   readonly limits?: { readonly answerMsMax?: number }
@@ -34,15 +34,17 @@ export interface PageStoreOptions {
 type CommitFields = readonly [after: number, attributes: readonly string[]]
 type SnapshotFields = readonly [snapshot: Omit<StoredSnapshot, 'bytes'>, isCompressed: boolean]
 
-export const pageDatabaseName = (name: string): string => `joinery-pages:${name}`
+const FORMAT = 6
 
-/** Opens or creates the database `joinery-pages:NAME`. Rejects with `STORE_FORMAT`, `STORE_FULL` or `STORE_IO`. */
+export const pageDatabaseName = (name: string): string => `joinery-6:${name}`
+
+/** Opens or creates the database `joinery-6:NAME`. Rejects with `STORE_FORMAT`, `STORE_FULL` or `STORE_IO`. */
 export async function openPageStore(options: PageStoreOptions): Promise<PageStore> {
   const { name, limits, persist = true, compress = false, platform } = options
   try {
     const { indexedDB, storage } = { indexedDB: globalThis.indexedDB, storage: navigator.storage, ...platform }
     if (!indexedDB) throw new Error('IndexedDB is not available')
-    const database = await openDatabase(indexedDB, pageDatabaseName(name), limits?.answerMsMax ?? ANSWER_MS_MAX)
+    const database = await openDatabase(indexedDB, pageDatabaseName(name), FORMAT, limits?.answerMsMax ?? ANSWER_MS_MAX)
     if (persist)
       storage?.persist?.().catch(() => {
         // The store also works without persistent storage.
@@ -53,7 +55,7 @@ export async function openPageStore(options: PageStoreOptions): Promise<PageStor
   }
 }
 
-function storeOver({ run, ...database }: Database, compress: boolean): PageStore {
+export function storeOver({ run, ...database }: Database, compress: boolean): PageStore {
   return {
     ...database,
     head: (key) => run('readonly', (stores) => readHead(stores, key)),

@@ -1,5 +1,6 @@
 /** A page with stores that the tests call from outside. */
 import type { Store, StoreIdentity } from '@joinery/sync'
+import { openFormat5 } from '../../src/indexeddb/migrations/format-5.ts'
 import { openReader } from '../../src/indexeddb/migrations/reader.ts'
 import { openPageStore, type PageStoreOptions } from '../../src/indexeddb/store.ts'
 
@@ -34,9 +35,9 @@ const storePage = {
   call: (handle: number, method: keyof Store, parameters: readonly unknown[]) =>
     answer(async () => (stores[handle]![method] as (...all: unknown[]) => unknown)(...parameters)),
   lost: (handle: number) => stores[handle]!.lost!.then(({ code }) => code),
-  /** Reads a database of formats 1 to 4. */
-  async read(name: string) {
-    const reader = (await openReader(indexedDB, name, 60_000))!
+  /** Reads a database of an earlier format. */
+  async read(name: string, format?: 5) {
+    const reader = (await (format ? openFormat5 : openReader)(indexedDB, name, 60_000))!
     const { values, documents } = await reader.list()
     const contents = await Promise.all(documents.map(({ key }) => reader.content(key)))
     reader.close()

@@ -16,7 +16,7 @@ import {
   stashedPrefix,
 } from '../../local/records.ts'
 import { endGeneration } from '../../local/stored-log.ts'
-import { logLock } from '../../tabs/bus.ts'
+import { type Bus, logLock } from '../../tabs/bus.ts'
 import type { StoreInPage } from '../anchor.ts'
 import { changeOf } from '../local-write-ahead.ts'
 import { hashOf, type Ledger } from './ledger.ts'
@@ -39,7 +39,7 @@ interface Copy {
   readonly record: DocRecord
   readonly log: { readonly incarnation: string; readonly entries: readonly NewEntry[] } | undefined
   readonly inLog: Left
-  readonly writtenAhead: Left
+  readonly outside: Left
   readonly stashed: readonly StashedEdit[]
 }
 
@@ -50,7 +50,7 @@ const DAMAGED: Copy = {
   record: BLANK,
   log: { incarnation: 'damaged', entries: [{ change: Uint8Array.of(0), attributes: '' }] },
   inLog: NOTHING,
-  writtenAhead: NOTHING,
+  outside: NOTHING,
   stashed: [],
 }
 
@@ -70,7 +70,18 @@ export async function importDocument(
   const isEdited = await writeCopy(target, id, copy).finally(release)
   ledger.set([scope, id], copy === DAMAGED ? '' : state)
   if (copy === DAMAGED) return 'damaged'
+  if (isEdited && bus) announce(bus, scope, id)
   return isEdited ? 'edited' : 'done'
+}
+
+/** Makes open replicas and outboxes look for edits outside the log, as they do after a tab has closed. */
+function announce(bus: Bus, scope: string, id: string): void {
+  const messages = { [logLock(scope, id)]: { from: '', rank: 0, hasWritten: true }, outbox: { changed: [id] } }
+  for (const [topic, message] of Object.entries(messages)) {
+    const channel = bus.channel(topic, () => {})
+    channel.post(message)
+    channel.close()
+  }
 }
 
 async function readCopy({ reader }: Target, document: EarlierDocument): Promise<Copy> {
@@ -80,8 +91,6 @@ async function readCopy({ reader }: Target, document: EarlierDocument): Promise<
   const { head, snapshot, log = [] } = content || {}
   const entries = [...(snapshot ? [{ change: snapshot.bytes, attributes: snapshot.attributes }] : []), ...log]
   const pending = new Set(log.filter((entry) => isPending(entry, record)).map(({ change }) => change))
-  const edits = document.edits.flatMap(changeOf).sort((a, b) => a.timeMicros - b.timeMicros || a.first - b.first)
-  const prefix = `${record.generation},`
   return {
     record,
     log: head && { incarnation: head.incarnation, entries },
@@ -89,18 +98,27 @@ async function readCopy({ reader }: Target, document: EarlierDocument): Promise<
       edits: [...pending],
       updates: entries.map(({ change }) => change).filter((change) => !pending.has(change)),
     },
-    writtenAhead: {
-      edits: edits.map(({ bytes }) => bytes),
-      updates: document.updates.flatMap((text) =>
-        text.startsWith(prefix) ? readUpdates(text.slice(prefix.length)) : [],
-      ),
-    },
+    outside: outsideLog(document, record),
     stashed: document.parked.flatMap(readStashed),
   }
 }
 
+/** Returns what pages have written ahead of the log, and what an earlier import has left beside it. */
+function outsideLog(document: EarlierDocument, { generation }: DocRecord): Left {
+  const [edits = [], updates = []] = readLeft(document.left[0])
+  const prefix = `${generation},`
+  const current = document.updates.flatMap((text) => (text.startsWith(prefix) ? text.slice(prefix.length) : []))
+  const writtenAhead = [...document.edits, ...document['page-edits']]
+    .flatMap(changeOf)
+    .sort((a, b) => a.timeMicros - b.timeMicros || a.first - b.first)
+  return {
+    edits: [...edits.flatMap(changeOf), ...writtenAhead].map(({ bytes }) => bytes),
+    updates: [...updates, ...current, ...document['page-updates']].flatMap(readUpdates),
+  }
+}
+
 /** Decodes the server's updates that a page has kept in `localStorage`. */
-export function readUpdates(text: string): Uint8Array[] {
+function readUpdates(text: string): Uint8Array[] {
   try {
     return text.split(',').map((update) => fromBase64(update))
   } catch {
@@ -112,11 +130,11 @@ export function readUpdates(text: string): Uint8Array[] {
 /** Returns whether the copy had new edits. The record is written last, and every step before it can be repeated. */
 async function writeCopy(target: Target, id: string, copy: Copy): Promise<boolean> {
   const { store, ledger, scope } = target
-  const { inLog, writtenAhead } = copy
+  const { inLog, outside } = copy
   const isNew = (change: string) => ledger.get([id, change]) === undefined
   const unseen = ({ edits }: Left) => edits.filter((bytes) => isNew(bytes.toBase64()))
   // A seed has the same bytes in every copy, so it is never noted as imported.
-  const edits = [inLog, writtenAhead].flatMap(unseen).filter((bytes) => !isSeedActor(openChange(bytes).header.actor))
+  const edits = [inLog, outside].flatMap(unseen).filter((bytes) => !isSeedActor(openChange(bytes).header.actor))
   const stashed = copy.stashed.filter(({ change }) => isNew(change))
   const isEdited = edits.length + stashed.length > 0
   const current = await loadRecord(store, scope, id)
@@ -124,7 +142,7 @@ async function writeCopy(target: Target, id: string, copy: Copy): Promise<boolea
   // A copy with changes that the server has lost may be the only one.
   if (!isFirst && !isEdited && !(current && copy.record.access?.lacking)) return false
 
-  const left = isFirst ? [writtenAhead] : [inLog, writtenAhead]
+  const left = isFirst ? [outside] : [inLog, outside]
   await addLeft(target, id, { edits: left.flatMap(unseen), updates: left.flatMap(({ updates }) => updates) })
   const record = current ?? { ...copy.record, generation: await startLog(target, id, isFirst ? copy.log : undefined) }
   const name = stashed.length > 0 ? await addStashed(target, id, stashed) : record.parked
@@ -146,11 +164,7 @@ async function startLog({ store, scope }: Target, id: string, log: Copy['log']):
   }
 }
 
-export async function addLeft(
-  { store, scope }: Pick<Target, 'store' | 'scope'>,
-  id: string,
-  { edits, updates }: Left,
-): Promise<void> {
+async function addLeft({ store, scope }: Target, id: string, { edits, updates }: Left): Promise<void> {
   if (edits.length + updates.length === 0) return
   const before = readLeft(await store.value(leftName(scope, id)))
   const lists = [edits, updates].map((added, i) => [

@@ -1,7 +1,7 @@
 import { keysIn, localTexts } from '../local-write-ahead.ts'
 
-/** `edits` and `updates` belong to a database of formats 1 to 4, and the others to deferred commits in format 5. */
-const KINDS = ['edits', 'updates', 'page-updates', 'page-ends'] as const
+/** `edits` and `updates` belong to a database of formats 1 to 4, and the others to one of format 5. */
+const KINDS = ['edits', 'updates', 'page-edits', 'page-updates', 'page-ends'] as const
 
 /** Returns the keys that earlier releases have left in `localStorage`. Each goes on with the JSON of `[scope, id]`. */
 export function earlierKeys(name: string, kinds: readonly (typeof KINDS)[number][] = KINDS): string[] {

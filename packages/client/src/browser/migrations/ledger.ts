@@ -1,8 +1,6 @@
 /** Remembers what has been imported, so that nothing returns once it is discarded or forgotten. */
 import type { Store } from '@joinery/sync'
 
-const NAME = 'client/imported'
-
 const MULTIPLIERS = [0x9e3779b1, 0x85ebca6b, 0xc2b2ae35]
 
 /** The 96-bit hash that stored ledgers use. */
@@ -21,15 +19,18 @@ export function hashOf(value: unknown): string {
 
 export class Ledger {
   readonly #store: Store
+  readonly #name: string
   readonly #states: Record<string, string>
   #saved: string
 
-  static async read(store: Store): Promise<Ledger> {
-    return new Ledger(store, (await store.value(NAME)) ?? '{}')
+  /** @param name the value that has the ledger. Each earlier database has its own. */
+  static async read(store: Store, name: string): Promise<Ledger> {
+    return new Ledger(store, name, (await store.value(name)) ?? '{}')
   }
 
-  private constructor(store: Store, saved: string) {
+  private constructor(store: Store, name: string, saved: string) {
     this.#store = store
+    this.#name = name
     this.#states = JSON.parse(saved)
     this.#saved = saved
   }
@@ -52,7 +53,7 @@ export class Ledger {
 
   async save(): Promise<void> {
     const text = JSON.stringify(this.#states)
-    if (text !== this.#saved) await this.#store.setValue(NAME, text)
+    if (text !== this.#saved) await this.#store.setValue(this.#name, text)
     this.#saved = text
   }
 }

@@ -1,10 +1,12 @@
 /** Groups by document what earlier releases have stored in values and in `localStorage`. */
-import type { StoreListing } from '@joinery/storage/internal/indexeddb-reader'
+import type { StoreListing, StoreReader } from '@joinery/storage/internal/indexeddb-reader'
 
 type Items = StoreListing['values']
+/** The prefixes of values and keys, without `client/` and `joinery-`. */
+type Kind = 'doc' | 'parked' | 'left' | 'edits' | 'updates' | 'page-edits' | 'page-updates'
 
 /** Everything but the log, and enough to tell whether that has changed. */
-export interface EarlierDocument extends Readonly<Record<'doc' | 'parked' | 'edits' | 'updates', string[]>> {
+export interface EarlierDocument extends Readonly<Record<Kind, string[]>> {
   readonly storeId: string
   readonly scope: string
   readonly id: string
@@ -12,22 +14,43 @@ export interface EarlierDocument extends Readonly<Record<'doc' | 'parked' | 'edi
   readonly versions: Record<string, number>
 }
 
-/** Returns the values of keys in `localStorage`. */
-export const itemsOf = (keys: readonly string[]): Items =>
-  keys.map((name) => ({ name, value: localStorage.getItem(name) ?? '' }))
+export interface EarlierContent {
+  readonly listing: StoreListing
+  /** What `localStorage` has for the database. */
+  readonly items: Items
+}
 
-export function documentsIn({ storeId, values, documents }: StoreListing, items: Items): Iterable<EarlierDocument> {
+export async function contentOf(reader: StoreReader | undefined, keys: readonly string[]): Promise<EarlierContent> {
+  // An edit moves from `localStorage` to the log, so in this order it is found in at least one of them.
+  const items = keys.map((name) => ({ name, value: localStorage.getItem(name) ?? '' }))
+  return { items, listing: (await reader?.list()) ?? { storeId: '', values: [], documents: [] } }
+}
+
+export function documentsIn({ listing, items }: EarlierContent): Iterable<EarlierDocument> {
+  const { storeId, values, documents } = listing
   const found = new Map<string, EarlierDocument>()
   for (const { name, value } of [...values, ...items]) {
     const [, kind, key] =
-      /^(?:client\/|joinery-(?:page-)?)(doc|parked|edits|updates)(?::.*?)?\/(\["(?:\\.|[^"\\])*","(?:\\.|[^"\\])*"\])/s.exec(
+      /^(?:client\/|joinery-)(doc|parked|left|(?:page-)?(?:edits|updates))(?::.*?)?\/(\["(?:\\.|[^"\\])*","(?:\\.|[^"\\])*"\])/s.exec(
         name,
       ) ?? []
     if (!key) continue
     const [scope, id] = JSON.parse(key) as [string, string]
-    const document = found.get(key) ?? { storeId, scope, id, versions: {}, doc: [], parked: [], edits: [], updates: [] }
+    const document = found.get(key) ?? {
+      storeId,
+      scope,
+      id,
+      versions: {},
+      doc: [],
+      parked: [],
+      left: [],
+      edits: [],
+      updates: [],
+      'page-edits': [],
+      'page-updates': [],
+    }
     found.set(key, document)
-    document[kind as 'doc'].push(value)
+    document[kind as Kind].push(value)
   }
   for (const { key, version } of documents) {
     const [generation = '', ...id] = key.id.split('/')

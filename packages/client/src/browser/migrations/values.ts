@@ -5,9 +5,9 @@ import type { StoreInPage } from '../anchor.ts'
 import { hashOf, type Ledger } from './ledger.ts'
 
 const USERS_PREFIX = 'client/user/'
-/** Without the epoch, no imported actor is reused. */
-const COPIED = /^client\/(?!epoch$|(doc|parked|node|user)\/)/
-const SCOPED = /^(client\/(?:undo|list|shared|offline)\/\[?)("(?:\\.|[^"\\])*")/
+/** Without the epoch, no imported actor is reused. `sent` has versions of the earlier logs. */
+const COPIED = /^client\/(?!epoch$|(doc|left|parked|node|sent|user)\/)/
+const SCOPED = /^(client\/(?:undo|list|shared|offline|row|signatures)\/\[?)("(?:\\.|[^"\\])*")/
 
 type Users = { readonly first?: string; readonly last?: string; readonly names?: Readonly<Record<string, string>> }
 

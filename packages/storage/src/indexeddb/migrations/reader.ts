@@ -1,4 +1,4 @@
-/** Reads a database of formats 1 to 4 as it is, for the import into format 5. */
+/** Reads a database of formats 1 to 4 as it is, for the import into today's format. */
 import type { DocumentHead, DocumentKey, StoredContent } from '@joinery/sync'
 import { checkedEntry, checkedHead, checkedSnapshot, type HostValue } from '../../common/checked-records.ts'
 import { decompressed } from '../../common/compression.ts'
