@@ -84,7 +84,8 @@ export function reinstate(
   for (const run of standInsOf(target, source)) {
     for (const { first, index, count } of run.mayBeCopied ? deletedIn(target, run, isWanted) : []) {
       const content = shallowContent(source, index, count)
-      for (const purged of target[$.cancel]({ first, count }, content)) {
+      const range = { first, count }
+      for (const purged of target[$.deletions]?.cancel(range, target[$.contentOf](content), 'all') ?? [range]) {
         insertCopy(target, purged, content.slice(purged.first - first, purged.first + purged.count - first))
       }
       for (let i = 0; i < count; i += 1) copied.push(index + i)

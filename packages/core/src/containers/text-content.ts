@@ -297,11 +297,6 @@ export abstract class TextContent extends Revocable<string> {
   }
 
   /** @internal */
-  protected [$.sizeOf](_first: number, { length }: string): number {
-    return length
-  }
-
-  /** @internal */
   override [$.writePending](out: Encoder): void {
     base[$.writePending].call(this, out)
     this[$.writeExtension](out)

@@ -2,10 +2,12 @@
  * A merge of values drops what somebody else has done to a text already. That is written here as a concurrent edit
  * would have been, so that it stays if the other person undoes.
  */
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isReservedActor } from '../causality/reserved-actors.ts'
 import type { Text } from '../containers/text.ts'
 import { textChanges } from '../diff/text.ts'
+import { hiddenRuns } from '../format-2/purging.ts'
 import { kindOf, linkOf } from '../format-2/separators.ts'
 import * as $ from '../kernel/members.ts'
 import { isReproducible } from '../kernel/reproducible.ts'
@@ -77,7 +79,7 @@ function migratedUnits(text: Text): Unit[] {
   const { actors } = text[$.place].site
   const { sequence } = text.units
   const revocable = new Set<number>()
-  for (const { first, count, mark } of text[$.deletions]?.hidden() ?? [])
+  for (const { first, count, mark } of hiddenRuns(text))
     if (!mark.counts.has(SELF)) for (let i = 0; i < count; i += 1) revocable.add(first + i)
   const units: Unit[] = []
   let position = 0

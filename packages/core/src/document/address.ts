@@ -20,33 +20,11 @@ export function addressed([container, inverse]: Effect): AddressedEffect {
   return { address: addressOf(container), inverse }
 }
 
-/** Optional container methods that update or inspect an inverse without applying it. */
-interface Judging {
-  /** Returns the inverse, updated with later remote edits to the content that it restores. */
-  [$.renew]?(inverse: Inverse): Inverse
-  /** Returns the names of the children that undo must keep because other users have edited them. */
-  [$.spared]?(inverse: Inverse): readonly string[]
-}
-
-function judging(root: Container, address: Address, schema?: Spec): Judging | undefined {
-  return follow(root, address, schema) as (Container & Judging) | undefined
-}
-
-/** Updates the effect's inverse, so that undo restores the content including later remote edits. */
-export function renewed(root: Container, { address, inverse }: AddressedEffect): AddressedEffect {
-  return { address, inverse: judging(root, address)?.[$.renew]?.(inverse) ?? inverse }
-}
-
-/** Returns the addresses of the elements that `revert` keeps because others have edited them. */
-export function sparedBy(root: Container, { address, inverse }: AddressedEffect, schema?: Spec): readonly Address[] {
-  return (judging(root, address, schema)?.[$.spared]?.(inverse) ?? []).map((name) => [...address, name])
-}
-
 /** Applies `inverse` to the container at `address`, or to its restored copy. Does nothing if neither exists. */
-export function revert(root: Container, { address, inverse }: AddressedEffect): void {
-  const container = follow(root, address)
+export function revert(root: Container, { address, inverse }: AddressedEffect, schema: Spec | undefined): void {
+  const container = follow(root, address, schema)
   const { site } = root[$.place]
-  if (!container || site.nestedUndo?.isLocked(container)) return
+  if (!container || site.collections?.isLocked(container)) return
   revertIn(container, site.anchoring?.rewrite(container, inverse) ?? inverse)
 }
 

@@ -17,7 +17,6 @@ import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
 import { reusedActor } from '../kernel/codec.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
-import { sourceOf } from '../kernel/derived.ts'
 import { FORMAT } from '../kernel/frame.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
@@ -256,7 +255,7 @@ export function resumeDoc<D extends Pick<BareDoc, 'actor'>>(doc: D, parts: Uint8
 function observe(site: ContainerSite, observed: Observed): void {
   const { actors } = site
   site.observes = (given) => {
-    const dot = sourceOf(site, given)
+    const dot = site.collections?.sourceOf(site, given) ?? given
     return observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
   }
   if (observed.find) site.twin = (container) => observed.find?.(container)

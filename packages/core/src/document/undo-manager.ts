@@ -10,11 +10,11 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
 import { noteDeleted } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
-import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
+import type { UndoState } from '../kernel/shared-edits.ts'
 import { SELF } from '../kernel/site.ts'
 import type { Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
-import { type AddressedEffect, addressed, renewed, revert, sparedBy } from './address.ts'
+import { type AddressedEffect, addressed, revert } from './address.ts'
 import type { BareDoc } from './bare-doc.ts'
 import { Gesture } from './gesture.ts'
 import type { FieldSpecs } from './schema.ts'
@@ -45,8 +45,6 @@ export interface UndoOptions {
 /** Runs `mutate` as a document change. */
 type Change = (mutate: () => void) => Uint8Array | undefined
 
-const isWithin = (address: Address, outer: Address): boolean => outer.every((step, i) => address[i] === step)
-
 /** Gives the SDK access to the `UndoManager` members that are stripped from the published type declarations. */
 export interface GestureUndoManager extends UndoManager {
   beginStep(): void
@@ -62,7 +60,7 @@ export class UndoManager {
   readonly #change: Change
   readonly #root: Container
   readonly #schema: Spec | undefined
-  readonly #sharedEdits: SharedEdits
+  readonly #state: UndoState
   readonly #site: ContainerSite
   readonly #groupMicros: number
   readonly #manner: UndoOptions['manner']
@@ -94,14 +92,13 @@ export class UndoManager {
     this.#schema = schema
     site.noteDeleted = noteDeleted as typeof site.noteDeleted
     site.steps = () => [this.#done, this.#undone]
-    site.joint ??= new SharedEdits()
-    site.joint.isProvisional = isProvisional
-    this.#sharedEdits = site.joint
+    this.#state = { isRedoing: false, isProvisional, restored: new Set(), stored: [], marks: undefined }
+    site.joint = this.#state
     this.#site = site
     this.#groupMicros = groupMs * 1000
     this.#manner = manner
     beforeReload.push(() => this.#renew())
-    if (steps !== undefined) [this.#done, this.#undone] = readSteps(steps, site)
+    if (steps !== undefined) [this.#done, this.#undone] = readSteps(steps, site, this.#state)
   }
 
   /** Whether there is a step to undo. */
@@ -157,7 +154,7 @@ export class UndoManager {
     this.#undone = []
     // Also drop the map from deleted elements to their restored copies, which only undo steps need.
     this.#site.copies = undefined
-    this.#sharedEdits.clear()
+    Object.assign(this.#state, { restored: new Set(), stored: [], marks: undefined })
   }
 
   /**
@@ -168,14 +165,11 @@ export class UndoManager {
   steps(most: number = limits.undoStepsMax): JsonValue {
     this.#renew()
     const youngest = (steps: readonly Step[]): readonly Step[] => steps.slice(Math.max(0, steps.length - most))
-    return writeSteps([youngest(this.#done), youngest(this.#undone)], this.#site)
+    return writeSteps([youngest(this.#done), youngest(this.#undone)], this.#site, this.#state)
   }
 
-  /** Copies remote edits to deleted content into the undo steps, because a reload would discard those edits. */
   #renew(): void {
-    for (const { effects } of [...this.#done, ...this.#undone]) {
-      for (const [i, effect] of effects.entries()) effects[i] = renewed(this.#root, effect)
-    }
+    this.#site.collections?.renewSteps(this.#root, [...this.#done, ...this.#undone])
   }
 
   #run(from: Step[], mode: 'undo' | 'redo'): Uint8Array | undefined {
@@ -183,22 +177,18 @@ export class UndoManager {
     const step = from.pop()
     if (!step) return undefined
     this.#mode = mode
-    this.#sharedEdits.isRedoing = mode === 'redo'
+    this.#state.isRedoing = mode === 'redo'
     this.#closed = true
     try {
       return this.#change(() => {
-        const effects = this.#site.nestedUndo?.begin(this.#root, step.effects) ?? step.effects
-        // If an element is kept because others have edited it, do not revert anything inside it.
-        const spared = effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
-        for (const effect of effects.toReversed()) {
-          if (!spared.some((address) => isWithin(effect.address, address))) revert(this.#root, effect)
-        }
+        const effects = this.#site.collections?.beginUndo(this.#root, step.effects, this.#schema) ?? step.effects
+        for (const effect of effects.toReversed()) revert(this.#root, effect, this.#schema)
       })
     } catch (error) {
       from.push(step)
       throw error
     } finally {
-      this.#sharedEdits.isRedoing = false
+      this.#state.isRedoing = false
       this.#mode = 'new'
       this.#closed = true
     }

@@ -5,7 +5,7 @@ import { refuse } from '../errors.ts'
 import type { Inverse } from '../kernel/container.ts'
 import { Copies } from '../kernel/copies.ts'
 import { findElementId, formatElementId } from '../kernel/lists/element-id.ts'
-import type { Address } from '../kernel/shared-edits.ts'
+import type { Address, UndoState } from '../kernel/shared-edits.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import type { AddressedEffect } from './address.ts'
@@ -47,16 +47,16 @@ interface Written {
   readonly actors: readonly ActorId[]
 }
 
-export function writeSteps([done, undone]: Steps, site: Site): JsonValue {
+export function writeSteps([done, undone]: Steps, site: Site, state: UndoState): JsonValue {
   const write = ({ timeMicros, effects, dots }: Step): WrittenStep => {
     const written = effects.map(({ address, inverse }) => [address, inverse] as const)
     return dots ? [timeMicros, written, dots] : [timeMicros, written]
   }
   const actors = [...site.selves].map((actor) => site.actors.id(actor))
   const copies = writeCopies(site, [...done, ...undone])
-  const joint = [...(site.joint?.addresses() ?? [])].slice(0, limits.undoCopiesMax)
+  const joint = [...(state.marks?.addresses() ?? state.stored)].slice(0, limits.undoCopiesMax)
   const written: Written = { format: FORMAT, done: done.map(write), undone: undone.map(write), copies, joint, actors }
-  const restored = [...(site.joint?.restored ?? [])].slice(-limits.undoStepsMax)
+  const restored = [...state.restored].slice(-limits.undoStepsMax)
   return (restored.length > 0 ? { ...written, restored } : written) as unknown as JsonValue
 }
 
@@ -73,7 +73,7 @@ function writeCopies(site: Site, steps: readonly Step[]): WrittenCopies[] {
 }
 
 /** Loads stored undo steps. If they are malformed, throws `CORE_VALUE_INVALID` and leaves the document unchanged. */
-export function readSteps(steps: JsonValue, site: Site): [done: Step[], undone: Step[]] {
+export function readSteps(steps: JsonValue, site: Site, state: UndoState): [done: Step[], undone: Step[]] {
   const { done, undone, copies, joint, actors, restored } = checked(steps)
   const read = ([timeMicros, effects, dots]: WrittenStep): Step => ({
     timeMicros,
@@ -92,9 +92,8 @@ export function readSteps(steps: JsonValue, site: Site): [done: Step[], undone: 
     site.copies ??= new Copies()
     site.copies.set(from, to, size)
   }
-  for (const address of joint) site.joint?.add(address)
-  if (Array.isArray(restored)) for (const id of restored) site.joint?.restored.add(id)
-  site.joint?.settle()
+  state.stored = joint
+  if (Array.isArray(restored)) state.restored = new Set(restored)
   return found
 }
 

@@ -10,7 +10,6 @@ import type { Moves } from '../kernel/lists/moves.ts'
 import type { Ordered } from '../kernel/lists/ordered.ts'
 import { piecesOf } from '../kernel/lists/pieces.ts'
 import * as $ from '../kernel/members.ts'
-import { isAwaited } from '../kernel/seen.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { added, NOTHING_YET } from '../lists.ts'
@@ -21,9 +20,7 @@ import {
   type Content,
   clip,
   deletedOnce,
-  ERASED,
   EXPIRY,
-  endOf,
   hides,
   isErased,
   isExpired,
@@ -67,7 +64,8 @@ export class Deletions {
     else for (const run of fromRows(order, rows, shown)) this.#marks.add(run)
   }
 
-  #table(): MarkTable {
+  /** Call also before hiding ids that are not deleted, which a loaded row would otherwise be taken to mark. */
+  table(): MarkTable {
     if (this.#unread.length === 0) return this.#marks
     // Ids that were deleted after loading have their marks already.
     const runs = markedRuns(this.#order(), this.#unread).flatMap((run) =>
@@ -78,28 +76,8 @@ export class Deletions {
     return this.#marks
   }
 
-  /** Call before hiding ids that are not deleted, which a loaded row would otherwise be taken to mark. */
-  index(): void {
-    this.#table()
-  }
-
   #order(): Order {
     return { sequence: this.#host[$.sequence], moves: this.#host[$.moves] }
-  }
-
-  /** Whether an element has been deleted revocably. */
-  has(element: number): boolean {
-    const mark = this.#table().markOf(element)
-    return mark !== undefined && !isErased(mark)
-  }
-
-  /** Returns what a purge may take. Placeholders are not among it, because their content may still arrive. */
-  hidden(): MarkedRun[] {
-    const { site } = this.#host[$.place]
-    const mayArrive = (id: number): boolean => isAwaited(site, id) || site.isDerived(dotActor(id))
-    return this.#table()
-      .all()
-      .filter((run) => hides(run.mark) && !isErased(run.mark) && !(isPlaceholder(run) && mayArrive(endOf(run) - 1)))
   }
 
   /** Marks those ids of a stand-in's row as placeholders that the host is about to add. */
@@ -107,7 +85,7 @@ export class Deletions {
     const actor = dotActor(first)
     const mark = deletedOnce(actor)
     piecesOf(this.#host[$.sequence], { actor, counter: dotCounter(first), count }, (known, from, to) => {
-      if (!known) this.#table().set({ first: first + from, count: to - from, mark, content: undefined })
+      if (!known) this.table().set({ first: first + from, count: to - from, mark, content: undefined })
     })
   }
 
@@ -116,13 +94,13 @@ export class Deletions {
     const { site } = this.#host[$.place]
     const { context, reserved } = site
     if (!reserved && !there.reserved && !site.derived) return []
-    const here = { order: this.#order(), marks: this.#table(), context, reserved, content }
+    const here = { order: this.#order(), marks: this.table(), context, reserved, content }
     return [...arrivalsIn(site, here, there), ...arrivalsIn(site, there, here)]
   }
 
   /** Turns placeholders into elements. Those that somebody has deleted meanwhile stay hidden. */
   reveal({ first, count, content }: Arrival): void {
-    for (const run of this.#table().pieces({ first, count })) {
+    for (const run of this.table().pieces({ first, count })) {
       if (run.mark === undefined || !isPlaceholder(run)) continue
       const counts = new Map(run.mark.counts)
       counts.delete(dotActor(first))
@@ -130,7 +108,7 @@ export class Deletions {
         this.#set({ ...run, mark: { ...run.mark, counts } })
         this.show(run)
       } else if (content !== undefined) {
-        this.#table().delete(run)
+        this.table().delete(run)
         if (this.#showAll(run, content.slice(run.first - first))) this.#host[$.copiesChanged]()
       }
     }
@@ -142,7 +120,7 @@ export class Deletions {
     const { isExpiring } = repairs
     // A change that is based on an earlier version may delete what others have deleted since.
     if (this.#hasRestored || kept !== undefined || isExpiring || observes) {
-      for (const piece of this.#table().pieces({ first, count }))
+      for (const piece of this.table().pieces({ first, count }))
         this.#raise(piece, [isExpiring ? EXPIRY : SELF], piece.content ?? kept)
       return
     }
@@ -151,16 +129,9 @@ export class Deletions {
     this.#pending = added(this.#pending, run)
   }
 
-  /** Returns the parts of a range that have expired with the value around them. */
-  expired(range: Range): MarkedRun[] {
-    return this.#table()
-      .pieces(range)
-      .filter((piece): piece is MarkedRun => isExpired(piece.mark))
-  }
-
   /** Cancels the deletions of a range, and its expiry. Returns the parts that only a copy can restore. */
   cancel(range: Range, content: Content, whose: Whose): Range[] {
-    const pieces = this.#table().pieces(range)
+    const pieces = this.table().pieces(range)
     for (const piece of pieces) {
       const offset = piece.first - range.first
       if (piece.mark) this.#cancel(piece, piece.content ?? content.slice(offset, offset + piece.count), whose)
@@ -200,33 +171,26 @@ export class Deletions {
       content: isExpired(mark) ? undefined : content,
       shownBy,
     }
-    this.#set(piece.mark ? joinRuns(piece, row) : row)
+    this.write(row, piece)
+  }
+
+  /** Marks a piece with a row of the next delta. */
+  write(row: MarkedRun, piece?: Piece): void {
+    this.#set(piece?.mark ? joinRuns(piece, row) : row)
     this.#pending = added(this.#pending, row)
   }
 
   #set(run: MarkedRun): void {
-    this.#table().set(run)
+    this.table().set(run)
     this.#hasRestored ||= !hides(run.mark)
-  }
-
-  /** Makes the deletion of hidden ids permanent, by sending it as format 1 does. The caller touches the host. */
-  purge({ first, count }: Range, erases?: boolean): void {
-    const host = this.#host
-    host[$.place].site.mark()
-    if (erases) {
-      const row = { first, count, mark: ERASED, content: undefined }
-      this.#set(row)
-      this.#pending = added(this.#pending, row)
-    } else this.#table().delete({ first, count })
-    host[$.gone] = added(host[$.gone], { actor: dotActor(first), counter: dotCounter(first), count })
   }
 
   /** Drops the marks of ids that a received block has purged. Call before the host hides them. */
   drop(range: Range, input: Decoder | undefined): void {
-    for (const run of this.#table().pieces(range)) {
+    for (const run of this.table().pieces(range)) {
       if (run.mark === undefined || isErased(run.mark)) continue
       if (input && input.format > 1 && !hides(run.mark)) this.#rescue(run, input)
-      this.#table().delete(run)
+      this.table().delete(run)
     }
   }
 
@@ -273,7 +237,7 @@ export class Deletions {
       return
     const added = hides(row.mark) ? row : { ...row, shownBy: packDot(author as number, first) }
     for (const elements of elementsIn(this.#order(), row)) {
-      for (const piece of this.#table().pieces(elements)) {
+      for (const piece of this.table().pieces(elements)) {
         if (piece.mark === undefined && !elements.isShown && !isErased(row.mark)) continue
         const run = piece.mark ? joinRuns(piece, clip(added, piece)) : clip(added, piece)
         this.#set(run)
@@ -296,17 +260,17 @@ export class Deletions {
   joinState(order: Order, marks: MarkTable, input: Decoder): Range[] {
     const purgedHere = marks
       .all()
-      .flatMap((run) => (isErased(run.mark) ? [] : purgedIn(this.#order(), this.#table(), run)))
-    for (const range of this.#table()
+      .flatMap((run) => (isErased(run.mark) ? [] : purgedIn(this.#order(), this.table(), run)))
+    for (const range of this.table()
       .all()
       .flatMap((run) => purgedIn(order, marks, run)))
       this.drop(range, input)
     for (const range of purgedHere) marks.delete(range)
     for (const run of marks.all()) {
-      for (const piece of this.#table().pieces(run))
+      for (const piece of this.table().pieces(run))
         this.#set(piece.mark ? joinRuns(piece, clip(run, piece)) : clip(run, piece))
     }
-    return this.#table()
+    return this.table()
       .all()
       .filter(({ mark }) => !hides(mark))
   }
@@ -314,7 +278,7 @@ export class Deletions {
   /** Shows the ids in a range whose deletions are all cancelled. */
   show(range: Range): void {
     if (!this.#hasRestored) return
-    const shown = this.#table()
+    const shown = this.table()
       .pieces(range)
       .filter((run) => run.mark && !hides(run.mark) && this.#showAll(run, run.content as Content))
     // Formats that are anchored to these ids must be placed again.
@@ -340,7 +304,7 @@ export class Deletions {
 
   writeState(out: Encoder): void {
     const { idCount, length } = this.#host[$.sequence]
-    this.#writeRows(out, toRows(out, this.#order(), this.#marks.spans(idCount - length) ?? this.#table().all()), true)
+    this.#writeRows(out, toRows(out, this.#order(), this.#marks.spans(idCount - length) ?? this.table().all()), true)
   }
 
   #writeRows(out: Encoder, rows: readonly MarkedRun[], isState: boolean): void {

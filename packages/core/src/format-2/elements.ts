@@ -1,19 +1,14 @@
 /** The visibility of elements by their own ids, wherever they have been moved. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import { type Move, Moves } from '../kernel/lists/moves.ts'
+import { isVisible, type Move, Moves } from '../kernel/lists/moves.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import { LEFT, RIGHT } from '../sequence/spans.ts'
-import { endOf, type Range } from './marks.ts'
+import { type ElementRun, endOf, type Range } from './marks.ts'
 
 /** The order of a list or text: that of this replica, or that of a received state. */
 export interface Order {
   readonly sequence: Sequence
   readonly moves: Moves | undefined
-}
-
-/** Elements that are adjacent in the document, and all shown or all hidden. */
-export interface ElementRun extends Range {
-  readonly isShown: boolean
 }
 
 /** Returns the order of a received state. Only shown elements are at their final positions. */
@@ -26,9 +21,6 @@ export function receivedOrder(sequence: Sequence, received: readonly Move[]): Or
   return { sequence, moves }
 }
 
-const isVisible = (sequence: Sequence, id: number): boolean =>
-  sequence.has(dotActor(id), dotCounter(id)) && sequence.isVisible(dotActor(id), dotCounter(id))
-
 /** Returns the elements in a range. Omits unknown ids and the targets of moves. */
 export function elementsIn({ sequence, moves }: Order, range: Range): ElementRun[] {
   const actor = dotActor(range.first)
@@ -36,16 +28,7 @@ export function elementsIn({ sequence, moves }: Order, range: Range): ElementRun
   sequence.forEachRunOf(actor, dotCounter(range.first), dotCounter(endOf(range) - 1), (_, counter, count, deleted) => {
     runs.push({ first: packDot(actor, counter), count, isShown: !deleted })
   })
-  if (!moves?.size) return runs
-  return runs.flatMap(({ first, count, isShown }) => {
-    const parts = moves
-      .elementsIn(actor, dotCounter(first), count)
-      .map((moved) => ({ first: moved, count: 1, isShown: isVisible(sequence, moves.slotOf(moved)) }))
-    moves.forEachUnmoved(actor, dotCounter(first), count, (counter, size) => {
-      parts.push({ first: packDot(actor, counter), count: size, isShown })
-    })
-    return parts
-  })
+  return moves?.size ? moves.elementRuns(sequence, runs) : runs
 }
 
 /** Returns the index that an element has, or would have if it were shown. */

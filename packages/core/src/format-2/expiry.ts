@@ -1,9 +1,11 @@
 /** Finds deleted content, and purges it when it expires. Any writer can purge, without agreement. */
+
 import type { JsonValue } from '../codec/json.ts'
 import type { BareDoc } from '../document/bare-doc.ts'
 import type { ChangeNote } from '../document/change.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import type { Container } from '../kernel/container.ts'
+import type { Revocable } from '../kernel/lists/revocable.ts'
 import * as $ from '../kernel/members.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Rga } from '../types/rga.ts'
@@ -17,6 +19,8 @@ import { holdsFeatures } from './features/entries.ts'
 import { hiddenFeatures, purgedFeatures } from './features/purges.ts'
 import { type Expiring, type Hidden, type Hiding, hidden, tombstones } from './hidden.ts'
 import { unlock } from './hidden-undo.ts'
+import type { Content } from './marks.ts'
+import { hiddenElements } from './purging.ts'
 
 const HOUR_MS = 3_600_000
 /** Keeps a change far below `limits.changeBytesMax`. */
@@ -127,8 +131,12 @@ export function purgeEach(anywhere: Container, found: readonly Found[], erases?:
 }
 
 export function hiddenIn(container: Container & Partial<Hiding>, only?: string): Found<Hidden>[] {
-  const found = holdsFeatures(container) ? hiddenFeatures(container) : container[hidden]?.(only)
-  return found?.map((each) => [container, each]) ?? []
+  return listHidden(container, only).map((each) => [container, each])
+}
+
+function listHidden(container: Container & Partial<Hiding>, only: string | undefined): Hidden[] {
+  if ($.deletions in container) return hiddenElements(container as Container as Revocable<Content>, only)
+  return holdsFeatures(container) ? hiddenFeatures(container) : (container[hidden]?.(only) ?? [])
 }
 
 export function* hiddenBelow(container: Container): Iterable<Found<Hidden>> {

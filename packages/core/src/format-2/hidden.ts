@@ -27,7 +27,7 @@ export const tombstones: unique symbol = Symbol.for('joinery.tombstones')
 export const hidden: unique symbol = Symbol.for('joinery.hidden')
 
 export interface Hiding {
-  /** @param only an element id, a node id or a key. */
+  /** @param only a node id or a key. */
   [hidden](only?: string): Hidden[]
   /** Lists the keys that are stored only to hide late edits of purged values. */
   [tombstones]?(): Expiring[]

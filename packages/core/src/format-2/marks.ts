@@ -20,6 +20,11 @@ export interface MarkedRun extends Range {
   readonly shownBy?: number | undefined
 }
 
+/** Elements that are adjacent in the document, and all shown or all hidden. */
+export interface ElementRun extends Range {
+  readonly isShown: boolean
+}
+
 export const endOf = ({ first, count }: Range): number => first + count
 
 /** The mark of ids that were deleted permanently. It beats every other mark, and a purge. */

@@ -336,7 +336,7 @@ export class Rivals {
       const at = this.#positionOf(first)
       const content = text.slice(at, at + count)
       for (let i = 0; i < count; i += 1) this.#covered.set(first + i, content[i] as string)
-      text[$.deletions]?.index()
+      text[$.deletions]?.table()
       text[$.hide](dotActor(first), dotCounter(first), count)
     }
   }

@@ -221,7 +221,7 @@ export class Spacing {
 
   #toggle(separator: number): void {
     const text = this.#text
-    text[$.deletions]?.index()
+    text[$.deletions]?.table()
     if (this.#isShown(separator)) text[$.hide](dotActor(separator), dotCounter(separator), 1)
     else {
       const order = { sequence: text[$.sequence], moves: undefined }

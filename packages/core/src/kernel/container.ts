@@ -5,6 +5,7 @@
  * Merging has two phases, so that corrupt input changes nothing: `read` validates a whole block without changing any
  * state, and returns a function that applies the block and cannot fail.
  */
+
 import { spend } from '../budget.ts'
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
@@ -80,14 +81,27 @@ export interface StepEffect {
   readonly inverse: Inverse
 }
 
-/** What undo has to observe only if containers can be deleted. @internal */
-export interface NestedUndo {
+/** The code that only a document with lists, maps or trees can run. See `collections.ts`. @internal */
+export interface Collections {
   /** Called before a step is undone. Returns the effects to revert. */
-  begin(root: Container, step: readonly StepEffect[]): readonly StepEffect[]
+  beginUndo(root: Container, step: readonly StepEffect[], schema: object | undefined): readonly StepEffect[]
+  /** Copies remote edits to deleted content into undo steps, because a reload would discard those edits. */
+  renewSteps(root: Container, steps: readonly { readonly effects: StepEffect[] }[]): void
   /** Whether undo must leave a container alone. */
   isLocked(container: Container): boolean
   /** Notes that undo has restored another user's element. */
   markOthers(list: Container, element: number): void
+  /** Called after the reset of a list or text. */
+  purgeHidden(list: Container): void
+  /** Reads the values that a change has converted into a list or text. */
+  readConversions(list: Container, input: Decoder): Apply | undefined
+  /** Returns the write from which a dot is derived, or else the dot. */
+  sourceOf(site: Site, dot: number): number
+  /** Returns the names, keys and ids on the paths of some patches, or undefined if everything must be compared. */
+  stepsIn(
+    after: { find(path: Path): Container | undefined },
+    patches: readonly Patch[],
+  ): ReadonlySet<string> | undefined
 }
 
 /** Creates a container for a received type tag. Returns undefined if this build does not know the tag. */
@@ -153,7 +167,7 @@ export class ContainerSite extends Site {
   /** Records how to undo a deletion from a list or text. Set by the undo manager. @internal */
   noteDeleted: ((list: Container, position: number, count: number) => void) | undefined
   /** Set by lists, maps and trees. Loading creates one of each type, even if all of them stay unread. @internal */
-  nestedUndo: NestedUndo | undefined
+  collections: Collections | undefined
   /** Set by the undo manager if the schema has a rich-text field. @internal */
   anchoring: Anchoring | undefined
 }

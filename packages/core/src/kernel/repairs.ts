@@ -35,16 +35,6 @@ export class Repairs {
   /** True while a value that another replica restored is being merged. */
   isRestorationArriving = false
 
-  mergeRestoration(merge: () => void): void {
-    const was = this.isRestorationArriving
-    this.isRestorationArriving = true
-    try {
-      merge()
-    } finally {
-      this.isRestorationArriving = was
-    }
-  }
-
   rescuing<R>(run: () => R): R {
     this.isRescuing = true
     try {
@@ -52,5 +42,15 @@ export class Repairs {
     } finally {
       this.isRescuing = false
     }
+  }
+}
+
+export function mergeRestoration(repairs: Repairs, merge: () => void): void {
+  const was = repairs.isRestorationArriving
+  repairs.isRestorationArriving = true
+  try {
+    merge()
+  } finally {
+    repairs.isRestorationArriving = was
   }
 }

@@ -6,13 +6,20 @@ import type { JsonValue } from '../codec/json.ts'
 import { addressOf } from './addresses.ts'
 import type { Container } from './container.ts'
 import * as $ from './members.ts'
-import type { Address } from './shared-edits.ts'
+import { type Address, SharedEdits } from './shared-edits.ts'
 
 /**
  * For each container, the migrations that ran while it held only the local user's writes. They cannot have overwritten
  * another user's edit, so undo adopts them: it treats their writes as the local user's.
  */
 const adopted = /* @__PURE__ */ new WeakMap<Container, number[]>()
+
+/** Returns undefined unless the document has an undo manager. */
+function marksOf(container: Container): SharedEdits | undefined {
+  const { joint } = container[$.place].site
+  if (joint) joint.marks ??= new SharedEdits(joint.stored)
+  return joint?.marks
+}
 
 /**
  * Returns the address that records an adopted migration. It lies outside `item`, because a marker inside would flag
@@ -30,7 +37,7 @@ export function isSelfIn(container: Container, actor: number): boolean {
   const { site, parent } = container[$.place]
   if (site.selves.has(actor) || site.isDerived(actor) || adopted.get(container)?.includes(actor)) return true
   if (!parent || !isMigrationActor(site.actors.id(actor))) return false
-  return site.joint?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
+  return marksOf(container)?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
 }
 
 /**
@@ -96,15 +103,15 @@ export function settleOthersEdit(container: Container): boolean {
 /** Adds markers for facts that a restart would otherwise lose: deletions by other users, and adopted migrations. */
 export function persistOthersEdit(container: Container | undefined): void {
   if (!container) return
-  for (const actor of adopted.get(container) ?? []) container[$.place].site.joint?.add(adoptionMarker(container, actor))
+  for (const actor of adopted.get(container) ?? []) marksOf(container)?.add(adoptionMarker(container, actor))
   if (hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
 }
 
 /** Whether another user has made an unattributed edit, such as a deletion, to a container or set element. */
 export function isSharedEdit(container: Container, ...element: string[]): boolean {
   if (element.length === 0 && hasOtherPieces(container)) return true
-  const { joint } = container[$.place].site
-  return joint?.isEmpty === false && joint.has([...addressOf(container), ...element])
+  const marks = marksOf(container)
+  return marks?.isEmpty === false && marks.has([...addressOf(container), ...element])
 }
 
 /** Whether undo must keep a container or set element because another user has edited it. */
@@ -114,7 +121,7 @@ export function isKeptByUndo(container: Container, ...element: string[]): boolea
 
 /** Marks a container or set element as edited by other users, so that undo will not delete it. */
 export function markSharedEdit(container: Container, ...element: string[]): void {
-  container[$.place].site.joint?.add([...addressOf(container), ...element])
+  marksOf(container)?.add([...addressOf(container), ...element])
 }
 
 /** Marks a list or text in which undo has restored an element of another user. */
@@ -125,8 +132,8 @@ export function markOthers(list: Container, element: number): void {
 /** Removes the marker of a deleted or recreated container or element, so that its successor does not inherit it. */
 export function unmarkSharedEdit(container: Container, ...element: string[]): void {
   if (element.length === 0) piecesBefore.delete(container)
-  const { joint } = container[$.place].site
-  if (joint?.isEmpty === false) joint.delete([...addressOf(container), ...element])
+  const marks = marksOf(container)
+  if (marks?.isEmpty === false) marks.delete([...addressOf(container), ...element])
 }
 
 /** A container's type tag, its content for `paste`, and whether other users had edited it. */

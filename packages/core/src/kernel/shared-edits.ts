@@ -5,6 +5,20 @@
 /** The path from the root to a container, as alternating keys and type tags. List elements are given by id. */
 export type Address = readonly (string | number)[]
 
+/** What the types need of an undo manager. */
+export interface UndoState {
+  /** True during a redo. Redo ignores the markers, because it deletes exactly what undo has restored. */
+  isRedoing: boolean
+  /** See `UndoOptions`. */
+  readonly isProvisional: ((timeMicros: number) => boolean) | undefined
+  /** Ids of the map values that other users have restored: see `map/restorations.ts`. */
+  restored: Set<string>
+  /** The marked addresses that were stored with the steps. They count until `marks` is created from them. */
+  stored: readonly Address[]
+  /** Created on first use, which a document of texts never makes. */
+  marks: SharedEdits | undefined
+}
+
 /** A trie of marked addresses. */
 interface Marks extends Map<string | number, Marks> {}
 
@@ -13,12 +27,11 @@ export class SharedEdits {
   #root: Marks = new Map()
   /** The trie entries that the current change replaced, kept for rollback. */
   #replaced: { readonly at: Marks; readonly step: string | number; readonly former: Marks | undefined }[] = []
-  /** True during a redo. Redo ignores the markers, because it deletes exactly what undo has restored. */
-  isRedoing = false
-  /** See `UndoOptions`. @internal */
-  isProvisional: ((timeMicros: number) => boolean) | undefined
-  /** Ids of the map values that other users have restored: see `map/restorations.ts`. @internal */
-  readonly restored: Set<string> = new Set()
+
+  constructor(addresses: readonly Address[]) {
+    for (const address of addresses) this.add(address)
+    this.settle()
+  }
 
   get isEmpty(): boolean {
     return this.#root.size === 0
@@ -45,12 +58,6 @@ export class SharedEdits {
     for (const step of address.slice(0, -1)) at = at?.get(step)
     const last = address.at(-1)
     if (last !== undefined && at?.has(last)) this.#replace(at, last, undefined)
-  }
-
-  clear(): void {
-    this.restored.clear()
-    this.#root = new Map()
-    this.#replaced = []
   }
 
   /** Yields the marked addresses that have no marked descendants, newest first. */

@@ -16,7 +16,7 @@ import type { Copies } from './copies.ts'
 import type { Patch } from './patch.ts'
 import { Repairs } from './repairs.ts'
 import { SELF } from './self.ts'
-import type { SharedEdits } from './shared-edits.ts'
+import type { UndoState } from './shared-edits.ts'
 
 export { SELF }
 
@@ -76,8 +76,8 @@ export class Site {
   }
   /** Maps list elements to the copies that undo has created for them. */
   copies: Copies | undefined
-  /** Marks content that other users have edited. Only set if there is an undo manager. See `shared-edits.ts`. */
-  joint: SharedEdits | undefined
+  /** Only set if there is an undo manager. See `shared-edits.ts`. */
+  joint: UndoState | undefined
   /** The edits that merges have made necessary. @internal */
   get repairs(): Repairs {
     this.#repairs ??= new Repairs()
@@ -196,7 +196,7 @@ export class Site {
     this.first = this.last + 1
     this.stamp += 1
     this.#time = UNKNOWN
-    this.joint?.settle()
+    this.joint?.marks?.settle()
   }
 
   /** Discards the change in progress. Call after the containers that it edited have been cleared. */
@@ -204,7 +204,7 @@ export class Site {
     this.last = this.first - 1
     this.stamp += 1
     this.#time = UNKNOWN
-    this.joint?.abandon()
+    this.joint?.marks?.abandon()
     // Drop the copies made by the abandoned change, because their ids will be reused.
     this.copies?.dropFrom(this.first)
   }

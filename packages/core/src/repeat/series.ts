@@ -1,4 +1,5 @@
 /** Walks through a history, and applies the difference that each edit made there to another document. */
+
 import type { ActorId } from '../causality/actor.ts'
 import type { BareDoc } from '../document/bare-doc.ts'
 import { type Change, openChange } from '../document/change.ts'
@@ -6,9 +7,9 @@ import { writtenFields } from '../document/change-fields.ts'
 import type { ChangeOptions } from '../document/doc-types.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { CoreError } from '../errors.ts'
+import * as $ from '../kernel/members.ts'
 import type { Patch } from '../kernel/patch.ts'
 import type { Difference, RepeatedEdits } from './edits.ts'
-import { stepsIn } from './steps.ts'
 import type { Deleted } from './undone.ts'
 
 type Version = Pick<BareDoc, 'find' | 'known'>
@@ -168,7 +169,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     const [before, after] = [this.#before, this.#after]
     const fields = new Set(run.flatMap((made) => made.fields))
     const scope = this.#options.tools?.refine?.(run, before, after) ?? {
-      steps: stepsIn(
+      steps: after[$.replica].site.collections?.stepsIn(
         after,
         run.flatMap((made) => made.patches),
       ),

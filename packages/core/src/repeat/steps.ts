@@ -1,6 +1,6 @@
-import type { SchemaDoc } from '../document/doc.ts'
+import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import type { Patch } from '../kernel/patch.ts'
+import type { Patch, Path } from '../kernel/patch.ts'
 import type { Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 
@@ -8,7 +8,10 @@ import * as tags from '../kernel/tags.ts'
  * Returns the field names, keys and ids on the paths that an edit changed. Returns undefined if the patches are
  * inconclusive: list indices shifted afterwards, a tree's structure changed, or nothing visible changed.
  */
-export function stepsIn(after: Pick<SchemaDoc, 'find'>, patches: readonly Patch[]): ReadonlySet<string> | undefined {
+export function stepsIn(
+  after: { find(path: Path): Container | undefined },
+  patches: readonly Patch[],
+): ReadonlySet<string> | undefined {
   const steps = new Set<string>()
   const lists = new Set<string>()
   for (const { type, path } of patches) {

@@ -3,15 +3,18 @@
  * Edits that are then repeated in it merge as concurrent ones do. No change records this, so the document must be a
  * scratch copy.
  */
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isSeedActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Deletions } from '../format-2/deletions.ts'
 import { type Order, showElements } from '../format-2/elements.ts'
 import type { Content } from '../format-2/marks.ts'
+import { hiddenRuns } from '../format-2/purging.ts'
+import type { Container } from '../kernel/container.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import { Nested } from '../kernel/lists/items.ts'
 import type { Moves } from '../kernel/lists/moves.ts'
+import type { Revocable } from '../kernel/lists/revocable.ts'
 import * as $ from '../kernel/members.ts'
 import { isSame, type Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
@@ -20,7 +23,6 @@ import * as tags from '../kernel/tags.ts'
 interface Sequence extends Target {
   readonly [$.sequence]: Order['sequence']
   readonly [$.moves]: Moves
-  readonly [$.deletions]: Deletions | undefined
   [$.hide](actor: number, counter: number, count: number): void
   [$.insertContent](index: number, content: Content, offset: number, count: number): void
   [$.copiesChanged](): void
@@ -52,7 +54,7 @@ function contentOf(of: Sequence, element: number): Content | undefined {
 
 function rewindList(list: Sequence, elements: readonly number[]): void {
   const [seeded, moves] = [new Set(elements), list[$.moves]]
-  for (const { first, count, content } of list[$.deletions]?.hidden() ?? []) {
+  for (const { first, count, content } of hiddenRuns(list as Container as Revocable<Content>)) {
     for (let i = 0; content && i < count; i += 1)
       if (seeded.has(first + i)) show(list, first + i, content.slice(i, i + 1))
   }

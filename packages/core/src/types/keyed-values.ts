@@ -7,12 +7,12 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { collections } from '../collections.ts'
 import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
 import { holdsFeatures } from '../format-2/features/entries.ts'
 import { FeatureRescues } from '../format-2/features/rescue.ts'
 import { type Generation, NEVER_REMOVED } from '../format-2/generation.ts'
 import { Generations, hasTombstones } from '../format-2/generations.ts'
-import { nestedUndo } from '../format-2/nested-undo.ts'
 import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
 import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
@@ -29,6 +29,7 @@ import { readRegister } from '../kernel/registers/register-block.ts'
 import { readSingle } from '../kernel/registers/write-block.ts'
 import type { Write } from '../kernel/registers/writes.ts'
 import { namesRestored, readWrites, type WritesDelta, writesOf } from '../kernel/registers/writes-delta.ts'
+import { mergeRestoration } from '../kernel/repairs.ts'
 import { isRest, jsonBy, requireResettable, type Spec, typesOf } from '../kernel/spec.ts'
 import { beforeArrival } from '../map/last-editor.ts'
 import { rescueOf } from '../map/rescue.ts'
@@ -73,7 +74,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     const { site } = this[$.place]
     enableDeferral()
     site.cutTally ??= (place) => new RemovableCounterState(place)
-    site.nestedUndo = nestedUndo
+    site.collections = collections
     if (site.standalone) site.types ??= types ?? typesOf(values)
   }
 
@@ -391,7 +392,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
         // If a delta replaces no earlier write, the value is new. Skip full states, which do not list replaced writes.
         else if (!input.context && delta.removed.length === 0) slot.isNew = true
       }
-      if (isRestored && apply) site.repairs.mergeRestoration(apply)
+      if (isRestored && apply) mergeRestoration(site.repairs, apply)
       else apply?.()
       site.patches = patches
       this[$.tell](slot.key, was, changed && !slot.child)

@@ -3,11 +3,11 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { collections } from '../collections.ts'
 import { generation } from '../format-2/existence.ts'
 import type { Generation } from '../format-2/generation.ts'
 import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidden.ts'
 import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
-import { nestedUndo } from '../format-2/nested-undo.ts'
 import {
   hiddenNodes,
   purgedTombstones,
@@ -26,6 +26,7 @@ import { mergeInverses } from '../kernel/merge-inverses.ts'
 import type { Path } from '../kernel/patch.ts'
 import { readRegister } from '../kernel/registers/register-block.ts'
 import { readWrites } from '../kernel/registers/writes-delta.ts'
+import { mergeRestoration } from '../kernel/repairs.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import { isShared, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { beforeArrival, beforeOwnEdit } from '../map/last-editor.ts'
@@ -61,7 +62,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     super(at)
     const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
-    site.nestedUndo = nestedUndo
+    site.collections = collections
     if (site.standalone) site.types ??= types
     this[$.treeJson] = new TreeJson(this, {
       shape: () => nodes.shape,
@@ -338,7 +339,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
       beforeArrival(slot, input.author)
       slot.state.join(input, delta, 'unseen')
       // Only the existence write of a restoration has a name.
-      if (apply && delta.writes.some(({ by }) => by !== undefined)) input.site.repairs.mergeRestoration(apply)
+      if (apply && delta.writes.some(({ by }) => by !== undefined)) mergeRestoration(input.site.repairs, apply)
       else apply?.()
       if (wasPresent !== (slot.state.dot !== 0)) this[$.nodes].layout.noteChanged(slot.key)
     }

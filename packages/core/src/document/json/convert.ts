@@ -3,6 +3,7 @@
  * *derived actor*, which is named after the write of the plain value and makes no changes. Replicas that convert the
  * same write therefore give its content the same dots, and their edits merge.
  */
+
 import { type ActorId, actorId } from '../../causality/actor.ts'
 import { dotActor, packDot } from '../../causality/dot.ts'
 import { checksum32 } from '../../codec/checksum.ts'
@@ -16,6 +17,7 @@ import { addressOf } from '../../kernel/addresses.ts'
 import { type Container, noteInverse, unrecorded } from '../../kernel/container.ts'
 import { derivedReplica } from '../../kernel/derived.ts'
 import { Nested } from '../../kernel/lists/items.ts'
+import { addOriginal } from '../../kernel/lists/originals.ts'
 import * as $ from '../../kernel/members.ts'
 import type { Write } from '../../kernel/registers/writes.ts'
 import type { Spec } from '../../kernel/spec.ts'
@@ -75,7 +77,7 @@ const tagOf = (value: JsonValue): number => (isArray(value) ? tags.rga : tags.or
 /** Gives a container its content, with the dots from `first` on. Returns the next unused dot. */
 function fill(container: Container, value: JsonValue, first: number): number {
   if (typeof value === 'string') {
-    ;(container as Text)[$.addOriginal](first, value)
+    addOriginal(container as Text, first, value)
     return first + value.length
   }
   if (!isArray(value)) {
@@ -83,7 +85,8 @@ function fill(container: Container, value: JsonValue, first: number): number {
     return first + 1
   }
   const list = container as Rga
-  list[$.addOriginal](
+  addOriginal(
+    list,
     first,
     value.map((element) => (isScalar(element) ? element : new Nested(tagOf(element)))),
   )

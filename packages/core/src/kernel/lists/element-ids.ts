@@ -31,6 +31,11 @@ export abstract class ElementIds extends CausalContainer {
     return dot
   }
 
+  /** Counts the elements from a position to `end` that have consecutive ids. @internal */
+  protected [$.runSizeAt](at: number, end: number): number {
+    return Math.min(this[$.sequence].stretchAt(at), end - at)
+  }
+
   /** Returns the dots of all visible elements, in order. O(n). @internal */
   protected [$.visibleDots](): number[] {
     const slots = visibleIds(this[$.sequence])

@@ -15,7 +15,7 @@ export class Nested {
 /** A placeholder in a delta for a moved element, whose content the receiver already has. */
 export class Moved {}
 
-export const MOVED_ITEM: Moved = new Moved()
+export const MOVED_ITEM: Moved = /* @__PURE__ */ new Moved()
 
 export type Item = JsonValue | Nested | Moved
 

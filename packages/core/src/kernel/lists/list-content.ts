@@ -5,6 +5,8 @@ import type { JsonValue } from '../../codec/json.ts'
 import { refuse } from '../../errors.ts'
 import { type Expiring, encodedSize, tombstones } from '../../format-2/hidden.ts'
 import { hiddenChild, ifUnlocked } from '../../format-2/hidden-undo.ts'
+import { isErased, type Range } from '../../format-2/marks.ts'
+import { expiredRuns, purgeRun } from '../../format-2/purging.ts'
 import * as limits from '../../limits.ts'
 import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent, unrecorded } from '../container.ts'
 import type { Apply } from '../contract.ts'
@@ -127,7 +129,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   }
 
   /** @internal */
-  protected override get [$.holdsContainers](): boolean {
+  protected get [$.holdsContainers](): boolean {
     return this.#children.size > 0
   }
 
@@ -234,10 +236,33 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     }
   }
 
+  /** Whether an element has been deleted revocably, so that it keeps its container. @internal */
+  protected [$.keepsContent](element: number): boolean {
+    const mark = this[$.deletions]?.table().markOf(element)
+    return mark !== undefined && !isErased(mark)
+  }
+
+  /** Makes the deletion of an element permanent. @internal */
+  protected [$.purge](element: number): void {
+    if (this[$.keepsContent](element)) purgeRun(this, { first: element, count: 1 })
+  }
+
+  /** An assignment has put other content in the element's place, which only its author can restore. @internal */
+  protected override [$.dropAssigned](range: Range): void {
+    const assigned = expiredRuns(this, range)
+    if (assigned.length > 0) this[$.touch]()
+    for (const run of assigned) purgeRun(this, run)
+  }
+
+  /** A record needs only its type, because its container was kept. @internal */
+  protected override [$.contentOf](saved: SavedContent): Item[] {
+    return (saved as CopiedItem[]).map((item) => (item.length === 1 ? item[0] : new Nested(item[0])))
+  }
+
   /** Lists the emptied records. @internal */
   [tombstones](): Expiring[] {
     return [...this.#children.values()].flatMap(({ [$.place]: { step } }) => {
-      const [run] = this[$.deletions]?.expired({ first: step as number, count: 1 }) ?? []
+      const [run] = expiredRuns(this, { first: step as number, count: 1 })
       return run ? { seconds: run.mark.seconds, purge: () => this[$.purge](run.first) } : []
     })
   }
@@ -248,7 +273,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
    * @internal
    */
   protected override [$.bringBack](first: number, size: number, saved: SavedContent, paste?: Paste): void {
-    const expired = this[$.deletions]?.expired({ first, count: size }) ?? []
+    const expired = expiredRuns(this, { first, count: size })
     super[$.bringBack](first, size, saved, paste)
     for (const range of expired) {
       for (let element = range.first; element < range.first + range.count; element += 1) {
@@ -264,7 +289,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   }
 
   /** @internal */
-  protected [$.sizeOf](first: number, items: readonly Item[]): number {
+  protected override [$.sizeOf](first: number, items: readonly Item[]): number {
     const sizeAt = (item: Item, i: number) => encodedSize(this.#children.get(first + i)) || JSON.stringify(item).length
     return items.reduce((sum: number, item, i) => sum + sizeAt(item, i), 0)
   }
@@ -293,7 +318,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
 
   /** @internal */
   protected [$.pasteContent](copied: JsonValue, behind: number | undefined): number {
-    const items = (copied as CopiedItem[]).map((item) => (item.length === 1 ? item[0] : new Nested(item[0])))
+    const items = this[$.contentOf](copied as SavedContent)
     const first = this[$.insertBehindSlot](behind, items, items.length)
     for (const [i, { 1: value, 2: shared }] of (copied as CopiedItem[]).entries()) {
       if (value === undefined || value === null) continue

@@ -48,6 +48,17 @@ export abstract class LocalMoves extends Revocable<readonly Item[]> {
     this.#arrive(element, item, this[$.insertSlots](to, 1), to)
   }
 
+  /** A moved element is a run of its own. @internal */
+  protected override [$.runSizeAt](at: number, end: number): number {
+    const count = super[$.runSizeAt](at, end)
+    if (!this[$.hasMoves]) return count
+    const { actor, counter } = this[$.sequence].idAt(at)
+    const first = packDot(actor, counter)
+    let size = 0
+    while (size < count && this[$.elementOf](first + size) === first + size) size += 1
+    return size || 1
+  }
+
   #leave(element: number, from: number): void {
     this[$.touch]()
     this.#noteMoved(element, from)

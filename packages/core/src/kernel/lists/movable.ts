@@ -182,6 +182,15 @@ export abstract class Movable extends LocalMoves {
     }
   }
 
+  /** An element that its own change has moved has its content at the target. @internal */
+  protected override [$.revealMoved]({ actor, counter, count }: Ids, items: readonly Item[], { claim }: Decoder): void {
+    for (const slot of this[$.moves].slotsIn(actor, counter, count)) {
+      const first = this[$.moves].elementOf(slot)
+      if (claim.has(first))
+        this[$.deletions]?.reveal({ first, count: 1, content: items.slice(dotCounter(slot) - counter) })
+    }
+  }
+
   /** @internal */
   protected override [$.fills](id: number): boolean {
     return this.#filled?.has(id) === true

@@ -5,8 +5,11 @@
  *
  * A losing slot never becomes visible again, because the winning timestamp only grows. Space: one entry per move.
  */
+
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
+import type { ElementRun } from '../../format-2/marks.ts'
 import { firstWhere } from '../../lists.ts'
+import type { Sequence } from '../../sequence/sequence.ts'
 import { Copies } from '../copies.ts'
 import type { Site } from '../site.ts'
 
@@ -126,6 +129,22 @@ export class Moves {
     return count <= FEW ? these(first, count, this.#slots) : within(this.#index()[1], first, count)
   }
 
+  /** Turns runs of ids into runs of elements: leaves out move targets, and looks up where moved elements are. */
+  elementRuns(sequence: Sequence, runs: readonly ElementRun[]): ElementRun[] {
+    return runs.flatMap(({ first, count, isShown }) => {
+      const actor = dotActor(first)
+      const parts = this.elementsIn(actor, dotCounter(first), count).map((moved) => ({
+        first: moved,
+        count: 1,
+        isShown: isVisible(sequence, this.slotOf(moved)),
+      }))
+      this.forEachUnmoved(actor, dotCounter(first), count, (counter, size) => {
+        parts.push({ first: packDot(actor, counter), count: size, isShown })
+      })
+      return parts
+    })
+  }
+
   #index(): readonly [readonly number[], readonly number[]] {
     const ascending = (ids: Iterable<number>): number[] => [...ids].sort((a, b) => a - b)
     this.#sorted ??= [ascending(this.#bySlot.keys()), ascending(this.#slots.keys())]
@@ -143,6 +162,9 @@ export class Moves {
     if (at < counter + count) visit(at, counter + count - at)
   }
 }
+
+export const isVisible = (sequence: Sequence, id: number): boolean =>
+  sequence.has(dotActor(id), dotCounter(id)) && sequence.isVisible(dotActor(id), dotCounter(id))
 
 const NONE: readonly number[] = []
 /** Ranges of up to this many ids are looked up one by one, without building the sorted index. */

@@ -6,7 +6,7 @@ import { type Container, type Inverse, isOwn } from '../container.ts'
 import { Copies } from '../copies.ts'
 import * as $ from '../members.ts'
 import { findElementId, formatElementId } from './element-id.ts'
-import { type IdRun, idRuns, runSizeAt } from './id-runs.ts'
+import { type IdRun, idRuns } from './id-runs.ts'
 import type { Content, Deleted } from './local-edits.ts'
 import { announceCopy } from './restored.ts'
 import type { Undoable } from './undoable.ts'
@@ -25,7 +25,7 @@ export function noteDeleted(list: List, position: number, count: number): void {
     const { actor, counter } = list[$.sequence].idAt(at)
     const slot = packDot(actor, counter)
     const element = list[$.elementOf](slot)
-    const size = runSizeAt(list, at, position + count)
+    const size = list[$.runSizeAt](at, position + count)
     const run = [formatElementId(site, slot), size, at, list[$.copyContent](at, size)] as const
     runs.push(element === slot ? run : [...run, formatElementId(site, element)])
     at += size
@@ -129,7 +129,7 @@ function insertDeleted(list: List, [id, size, at, copied, moved = id]: Deleted):
   if (here !== undefined) list[$.bringBack]?.(here, size, copied as Content)
   // A list that was copied after the deletion has different ids, so fall back to the saved index.
   else list[$.isCopy](element, list[$.pasteContent](copied, idBefore(list, Math.min(at, list.length))), size)
-  if (element !== undefined && here !== element) list[$.place].site.nestedUndo?.markOthers(list, element)
+  if (element !== undefined && here !== element) list[$.place].site.collections?.markOthers(list, element)
 }
 
 /** Returns the first id of a run or its copy in this sequence, or undefined if the run is missing or split. */
@@ -164,7 +164,7 @@ export function insertCopies(list: List, first: number, size: number, content: C
     list[$.isCopy](first + offset, copy, count)
   }
   if (missing.length === 0) return
-  list[$.place].site.nestedUndo?.markOthers(list, first)
+  list[$.place].site.collections?.markOthers(list, first)
   list[$.copiesChanged]()
 }
 
