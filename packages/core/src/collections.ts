@@ -10,12 +10,11 @@ import type { Collections } from './kernel/container.ts'
 import { sourceOf } from './kernel/derived.ts'
 import { readConversions } from './kernel/lists/originals.ts'
 import { markOthers } from './kernel/shared-edit-marks.ts'
-import { addMisfits, CollectionProxies } from './reads/collections.ts'
-import type { CollectionTracking } from './reads/keys.ts'
+import { type Tracking, tracking } from './reads/tracking.ts'
 import { stepsIn } from './repeat/steps.ts'
 
 /** @internal */
-export const collections: Collections & CollectionTracking = {
+export const collections: Collections & { readonly tracking: Tracking } = {
   beginUndo,
   renewSteps,
   isLocked: isInDeletedNode,
@@ -24,6 +23,5 @@ export const collections: Collections & CollectionTracking = {
   readConversions,
   sourceOf,
   stepsIn,
-  addMisfits,
-  track: (reads) => new CollectionProxies(reads),
+  tracking,
 }

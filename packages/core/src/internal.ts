@@ -50,13 +50,13 @@ export { leaveOutFields } from './document/leave-out.ts'
 export { type MapWrites, mapWritesIn } from './document/map-writes.ts'
 export { hasAuthor, hasMigration, incarnationSuffix, joinSuffixes } from './document/migration-marks.ts'
 export {
-  type ConversionHost,
   type Converter,
+  type Migrating,
+  type MigrationClient,
   type MigrationFailure,
   type MigrationPlan,
   type MigrationRun,
   planOf,
-  type StoredCopy,
   typesOfMigrations,
 } from './document/migration-plan.ts'
 export { containerSpec } from './document/registry.ts'
@@ -108,9 +108,8 @@ export { inTurns } from './migrations/forwarding/in-turns.ts'
 export { listName, watchCopies } from './migrations/forwarding/watch.ts'
 export type { KnownField } from './mistakes.ts'
 export { isPlain } from './reads/is-plain.ts'
-export { changedKeys } from './reads/keys.ts'
 export { lastWriterOf } from './reads/last-writer.ts'
-export { trackReads } from './reads/track.ts'
+export { type Tracking, tracking, trackingOf } from './reads/tracking.ts'
 export {
   hasCopy,
   markReinstated,

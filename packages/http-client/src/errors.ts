@@ -54,9 +54,9 @@ export class ClientError extends Error {
   /** The name of the error class, as shown in stack traces. */
   override readonly name = 'ClientError'
   /** Identifies the cause. Test this rather than the message, whose wording may change. */
-  readonly code: ClientErrorCode
+  declare readonly code: ClientErrorCode
   /** The server's error response. */
-  readonly problem: Problem | undefined
+  declare readonly problem: Problem | undefined
 
   constructor(
     code: ClientErrorCode,

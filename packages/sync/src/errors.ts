@@ -31,7 +31,7 @@ export class StoreError extends Error {
   /** The name of the error class, as shown in stack traces. */
   override readonly name = 'StoreError'
   /** Identifies the cause. Test this rather than the message, whose wording may change. */
-  readonly code: StoreErrorCode
+  declare readonly code: StoreErrorCode
 
   constructor(code: StoreErrorCode, message: string, options?: ErrorOptions) {
     super(message, options)

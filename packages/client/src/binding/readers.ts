@@ -1,6 +1,6 @@
 /** Tracks the data that each selector reads, so that a change re-runs only the affected selectors. */
 import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
-import { changedKeys, trackReads } from '@joinery/core/internal'
+import { type Tracking, trackingOf } from '@joinery/core/internal'
 import { callSafely } from '../common/listeners.ts'
 import type { LiveDocEvent } from '../local/types.ts'
 
@@ -11,22 +11,30 @@ export interface Readable<S extends FieldSpecs> {
 }
 
 export class Readers<S extends FieldSpecs> {
-  readonly doc: Readable<S>
+  declare readonly doc: Readable<S>
   /** Incremented on each document event. */
   version = 0
   readonly #listeners = new Map<string, Set<() => void>>()
+  readonly #tracking: Tracking | undefined
 
-  constructor(doc: Readable<S>) {
+  /** @param tracking by default, reads are tracked once the document has a list, a map or a tree. */
+  constructor(doc: Readable<S>, tracking?: Tracking) {
     this.doc = doc
+    this.#tracking = tracking
     doc.subscribe(({ origin, patches }) => {
       this.version += 1
       if (this.#listeners.size === 0) return
       const concerned = new Set<() => void>()
-      for (const key of origin === 'reset' ? this.#listeners.keys() : changedKeys(doc.root, patches)) {
+      const changed = origin === 'reset' ? undefined : this.tracking?.changedKeys(doc.root, patches)
+      for (const key of changed ?? this.#listeners.keys()) {
         for (const listener of this.#listeners.get(key) ?? []) concerned.add(listener)
       }
       for (const listener of concerned) callSafely(listener)
     })
+  }
+
+  get tracking(): Tracking | undefined {
+    return this.#tracking ?? trackingOf(this.doc.root)
   }
 
   /** Unsubscribes a listener from the keys in `before` and subscribes it to the keys in `now`. */
@@ -42,6 +50,12 @@ export class Readers<S extends FieldSpecs> {
       else listeners.add(listener)
     }
   }
+}
+
+/** Depends on the key of the root, which every change invalidates. */
+const runUntracked: Tracking['trackReads'] = (root, selector, keys) => {
+  keys.add('')
+  return (typeof selector === 'function' && selector(root)) as never
 }
 
 const NO_KEYS: ReadonlySet<string> = new Set()
@@ -69,12 +83,13 @@ export class Reader<S extends FieldSpecs, T> {
   }
 
   readonly read = (): T => {
-    const { version, doc } = this.#readers
+    const { version, doc, tracking } = this.#readers
     // Without a listener there are no invalidations, so recompute after any change.
     if (this.#at === undefined || (this.#listener === undefined && this.#at !== version)) {
       const keys = new Set<string>()
       try {
-        this.#value = this.#share(this.#value, trackReads(doc.root as RootFields<S>, this.#selector, keys))
+        const run = tracking?.trackReads ?? runUntracked
+        this.#value = this.#share(this.#value, run(doc.root as RootFields<S>, this.#selector, keys))
       } finally {
         if (this.#listener !== undefined) this.#readers.move(this.#onChange, this.#keys, keys)
         this.#keys = keys

@@ -30,10 +30,10 @@ const MEMBERS = ['open', 'delete', 'forget', 'unsent', 'status', 'onStatus', 'co
 
 export class LiveClient implements Client, ClientParts {
   readonly facade: Client = facadeOf(this as LiveClient, MEMBERS)
-  readonly features: Set<ClientFeature>
-  readonly context: ClientContext
-  readonly connections: Connections
-  readonly documents: Documents
+  declare readonly features: Set<ClientFeature>
+  declare readonly context: ClientContext
+  declare readonly connections: Connections
+  declare readonly documents: Documents
   readonly listed: Listeners<[Listed]> = new Listeners()
   readonly changed: Listeners<[]> = new Listeners()
   closed: Promise<void> | undefined

@@ -66,15 +66,15 @@ export class Connections implements Identity {
   readonly #unreachable = Promise.withResolvers<void>()
   /** Resolves when the server or the sign-in service has proved unreachable, or the client is closed. */
   readonly unreachable: Promise<void> = this.#unreachable.promise
-  readonly first: Line
-  readonly credentials: Credentials
-  readonly auth: ClientOptions['auth']
+  declare readonly first: Line
+  declare readonly credentials: Credentials
+  declare readonly auth: ClientOptions['auth']
   /** Resolves when the first attempt to connect has succeeded or failed, or the client is closed. */
   readonly firstAttempt: Promise<void> = new Promise((resolve) => {
     this.#attempted = resolve
   })
   key = ''
-  subject: string | undefined
+  declare subject: string | undefined
 
   constructor(options: ConnectionsOptions) {
     const onChange = (): void => {

@@ -37,9 +37,9 @@ export class DeviceUser {
   /** The person whom the server has named last. */
   #named: string | undefined
   readonly #identified = Promise.withResolvers<void>()
-  turn: Turn
+  declare turn: Turn
   /** Stores the user record. Without it, the next client would give this user's data to someone else. */
-  readonly writes: WriteLoop
+  declare readonly writes: WriteLoop
 
   constructor(options: DeviceUserOptions) {
     this.#options = options

@@ -64,13 +64,13 @@ const MEMBERS = [
 
 export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   /** The public handle given to the application. */
-  readonly facade: OpenDoc<S>
-  readonly ready: Promise<void>
-  readonly refused: RefusedEdits
-  readonly access: DocAccess<S>
-  readonly options: LiveDocumentOptions<S>
-  readonly context: ClientContext
-  readonly replicas: Replicas<S>
+  declare readonly facade: OpenDoc<S>
+  declare readonly ready: Promise<void>
+  declare readonly refused: RefusedEdits
+  declare readonly access: DocAccess<S>
+  declare readonly options: LiveDocumentOptions<S>
+  declare readonly context: ClientContext
+  declare readonly replicas: Replicas<S>
   readonly parts: HandlePart[] = []
   readonly loading: Loaded = new Loaded()
   isClosed = false

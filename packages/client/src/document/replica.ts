@@ -32,10 +32,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #reactions: Reactions<S>
   #persistence: Persistence<S> | undefined
   #held: string | undefined
-  readonly recovery: Recovery
+  declare readonly recovery: Recovery
   isReady = false
   isClosed = false
-  readonly loaded: Promise<void>
+  declare readonly loaded: Promise<void>
 
   constructor(options: ReplicaOptions<S>, features: Iterable<ReplicaHooks>) {
     this.#options = options

@@ -8,7 +8,7 @@ import type { DocReplica } from '../local/storage-provider.ts'
 import { type ClientContext, ofPresentPerson, type ReplicaOptions } from './context.ts'
 
 export class Replicas<S extends FieldSpecs> {
-  options: ReplicaOptions<S>
+  declare options: ReplicaOptions<S>
   readonly #onSwitch: (error: unknown) => void
   /** Resolves when the latest user's replica is shown, even if it failed to load. */
   #switched: Promise<unknown>
@@ -17,9 +17,9 @@ export class Replicas<S extends FieldSpecs> {
   readonly all: Set<DocReplica<S>> = new Set()
   /** Resolves when the replicas of previous users have finished writing to storage. */
   former: Promise<void> | undefined
-  shown: DocReplica<S>
+  declare shown: DocReplica<S>
   /** The context of the shown replica. */
-  context: ClientContext
+  declare context: ClientContext
 
   /** @param onSwitch called after switching replicas, with the error if the new one failed to load. */
   constructor(options: ReplicaOptions<S>, onSwitch: (error: unknown) => void) {

@@ -82,15 +82,15 @@ export class LocalCopy<S extends FieldSpecs> {
   readonly waiters: SaveWaiters = new SaveWaiters()
   readonly authors: ChangeAuthors = new ChangeAuthors()
   readonly #options: CopyOptions<S>
-  seed: Seed | undefined
-  state: ReplicaState<S>
+  declare seed: Seed | undefined
+  declare state: ReplicaState<S>
   declare tabs?: DocumentTabs | undefined
   /** Undefined if there is no storage. */
   log: LogWriter | undefined
   /** The storage scope that the document was loaded from. */
   #scope = ''
   /** The state that the stored log describes. It is an earlier one while a replacement is being written. */
-  logged: ReplicaState<S>
+  declare logged: ReplicaState<S>
   /** Adds the next change to the pending ones, although it was made elsewhere. See `take`. */
   declare taking?: ((record: ChangeRecord) => void) | undefined
   #made = 0

@@ -61,7 +61,7 @@ const baseEntriesOf = ({ base, position }: Replacement): NewEntry[] =>
   base.map((change) => ({ change, attributes: writePosition(position) }))
 
 export class LogWriter {
-  readonly loop: WriteLoop
+  declare readonly loop: WriteLoop
   /** The stored facts, and those that are about to be stored. */
   record: Partial<DocRecord> = {}
   replacement: Replacement | undefined

@@ -43,11 +43,11 @@ export interface StorageManagerOptions {
 
 export class StorageManager {
   readonly #options: StorageManagerOptions
-  readonly provider: StorageProvider | undefined
+  declare readonly provider: StorageProvider | undefined
   /** Resolves to the open storage, or to undefined if there is none. Rejects with a `ClientError`. */
-  opened: Promise<OpenStorage | undefined>
+  declare opened: Promise<OpenStorage | undefined>
   /** The device's id. Unless the application has chosen it, the storage may replace it until `named` resolves. */
-  nodeId: string
+  declare nodeId: string
   readonly named: Promise<unknown> | undefined
   readonly #claimed = Promise.withResolvers<void>()
   #moving = false
@@ -57,7 +57,7 @@ export class StorageManager {
   #cancelRetry: (() => void) | undefined
   /** The last read or write error, cleared when the storage works again. */
   error: ClientError | undefined
-  status: StorageStatus
+  declare status: StorageStatus
 
   constructor(options: StorageManagerOptions) {
     this.#options = options

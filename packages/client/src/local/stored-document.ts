@@ -15,13 +15,13 @@ export type ReadOn = (stored: StoredDocument, record?: DocRecord, head?: Documen
 type Start = Pick<LoadedReplica, 'found' | 'generation' | 'head' | 'parts'>
 
 export class StoredDocument {
-  readonly store: Store
-  readonly stashedPrefix: string
+  declare readonly store: Store
+  declare readonly stashedPrefix: string
   /** The record as it was last read or written. */
-  record: DocRecord | undefined
-  generation: number
-  version: number
-  snapshotVersion: number
+  declare record: DocRecord | undefined
+  declare generation: number
+  declare version: number
+  declare snapshotVersion: number
   /** Entries that were read from the log, and are not appended again. */
   seen: { add(entry: NewEntry): void; has(entry: NewEntry): boolean } | undefined
   readonly #scope: string

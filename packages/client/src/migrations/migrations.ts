@@ -1,16 +1,14 @@
 /** Brings an open document up to its migrations and its seed. The code that runs them comes with their definitions. */
 
-import type { FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
+import type { FieldSpecs, Schema, Seed } from '@joinery/core'
 import {
-  type ConversionHost,
   type Converter,
-  joinSuffixes,
+  type Migrating,
+  type MigrationClient,
   type MigrationFailure,
+  type MigrationPlan,
   type MigrationRun,
   planOf,
-  type StoredCopy,
-  typesOfMigrations,
-  type Unsent,
 } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import { downloadDocument, migrateDocument } from '@joinery/http-client/document-requests'
@@ -41,17 +39,16 @@ export const migrations: ClientFeature = {
     let convert: Converter | undefined
     const start = (): void => {
       const { schema, seed, type } = document.replicas.options
-      const { migrations = [] } = schema
       planned = seed
       // Only a back end begins a document without its seed, and it cannot write an encrypted one.
       const seeds = seed && type === 'doc' && !contentCipherOf(context, id) ? [seed] : []
-      const plans = [...migrations, ...seeds].map(planOf)
+      const plans = [...plansOf(schema), ...seeds.map(planOf)]
       state?.close()
       const { replica } = document
       const onStatus = (): void => document.touch()
-      const host = hostOf(document.options, replica, onStatus)
-      state = plans[0]?.start(plans, host)
-      convert = plans[0]?.converter?.(plans, host)
+      const client = clientOf(document.options, replica, onStatus)
+      state = plans[0]?.start(plans, client)
+      convert = plans[0]?.converter?.(plans, client)
       if (!state) return
       // Deferred, because the caller may be rendering.
       void Promise.resolve().then(onStatus)
@@ -76,40 +73,31 @@ type Options = Pick<ReplicaOptions<FieldSpecs>, 'id' | 'context' | 'schema' | 't
 
 /** Returns the converter for a replica without a handle. The keys of an encrypted document come with its handle. */
 export function converterOf(options: Options, replica: DocReplica<FieldSpecs>): Converter | undefined {
-  const plans = contentCipherOf(options.context, options.id) ? [] : (options.schema.migrations?.map(planOf) ?? [])
+  const plans = contentCipherOf(options.context, options.id) ? [] : plansOf(options.schema)
   return plans[0]?.converter?.(
     plans,
-    hostOf(options, replica, () => {}),
+    clientOf(options, replica, () => {}),
   )
 }
 
-function hostOf(
-  { id, context, schema, types }: Options,
+function clientOf(
+  { id, context, types }: Options,
   replica: DocReplica<FieldSpecs>,
   onStatus: () => void,
-): ConversionHost<ClientError> {
-  const cipher = () => contentCipherOf(context, id)
-  const send = (change: Uint8Array, level?: number): Promise<void> =>
-    withCredentials(context, (options) => migrateDocument(id, change, options, level))
-  const encrypt = async (change: Uint8Array, isHeld?: true) => cipher()?.migration(change, isHeld) ?? change
+): MigrationClient<ClientError> {
   return {
     replica,
-    types: types ?? typesOfMigrations(schema.migrations ?? []),
+    types,
     mayWrite: () => !replica.access || mayWrite(replica.access),
-    submit: async (change, isHeld) => send(await encrypt(change, isHeld)),
+    cipher: () => contentCipherOf(context, id),
+    send: (change, level) => withCredentials(context, (options) => migrateDocument(id, change, options, level)),
+    download: () => withCredentials(context, (options) => downloadDocument(id, options)),
     invalid: (message, cause) => new ClientError('CLIENT_ARGUMENT', message, { cause }),
     failureOf,
     warn: (problem, cause) => console.warn(`Joinery: in document "${id}", ${problem}:`, cause),
     retryLater: (failures, run) => context.host.setTimer(connectWaitMs(context, failures), run),
     onStatus,
     lock: () => context.tabs?.lock?.(`convert/${id}`),
-    unsent: () => (cipher() ?? replica).unsent?.() as Promise<Unsent>,
-    send,
-    stored: () => (cipher()?.stored().replica ?? replica) as StoredCopy,
-    download: () => withCredentials(context, (options) => downloadDocument(id, options)),
-    decrypt: async (snapshot) => cipher()?.snapshot(snapshot, true) ?? snapshot,
-    encrypt: (change) => encrypt(change, true),
-    stash: (edit) => void replica.stash?.([cipher()?.seal(edit) ?? edit]),
   }
 }
 
@@ -119,8 +107,9 @@ function failureOf(error: unknown): MigrationFailure | undefined {
 }
 
 /** Returns what a schema's migrations require of a replica: their types, and the mark of a document that needs none. */
-export function migratingOptions({ migrations }: Schema): { types: TypeTable; incarnationSuffix: string } | undefined {
-  if (!migrations) return undefined
-  const incarnationSuffix = joinSuffixes(migrations.map((each) => planOf(each).suffix))
-  return { types: typesOfMigrations(migrations), incarnationSuffix }
+export function migratingOptions(schema: Schema): Migrating | undefined {
+  const plans = plansOf(schema)
+  return plans[0]?.migrating?.(plans)
 }
+
+const plansOf = ({ migrations = [] }: Schema): MigrationPlan[] => migrations.map(planOf)

@@ -29,7 +29,7 @@ export function outboxOf(parts: ClientParts): Outbox {
 }
 
 export class Outbox {
-  readonly background: Background
+  declare readonly background: Background
   /** The documents that had unsent or stashed edits when they were last closed or read. */
   readonly entries: Map<string, Entry> = new Map()
   /** Emitted when the server has stored the edits of a document whose schema is known. */

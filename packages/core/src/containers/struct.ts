@@ -155,7 +155,7 @@ export class Struct extends LazyContainer implements Parent {
 
   /** @internal */
   isBottom(): boolean {
-    if (this[$.isUnread]) return false
+    if (this[$.unread]) return false
     if (!this.#read) return true
     for (const container of this.#containers()) if (!container.isBottom()) return false
     return true

@@ -57,28 +57,19 @@ function keyOf({ address, inverse }: AddressedEffect, isAfter = false): string {
   return JSON.stringify(address.at(-1) === tags.tree ? [address, inverse[1]] : address)
 }
 
-/** Merges successive effects on a text, list or counter. `kernel/merge-inverses.ts` has the other rules. */
-function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
-  const [did, first, second] = earlier as readonly [string, JsonValue, JsonValue]
+/** Merges successive effects on a text or list. Other types have `[$.merge]`. */
+function merged([did, first, second]: Inverse, later: Inverse): Inverse | undefined {
+  if (did !== 'delete') return undefined
   const [does, subject] = later
-  if (did === 'delete') {
-    // An insertion that was later deleted leaves an empty run, which the next insertion replaces.
-    if (does === did) return second === 0 ? later : undefined
-    return does === 'insert' && later.length === 2 && isRun(subject as unknown as Deleted, first, second)
-      ? [did, first, 0]
-      : undefined
-  }
-  const sum = counted(earlier) + counted(later)
-  return Number.isSafeInteger(sum) ? [sum < 0 ? 'down' : 'up', Math.abs(sum)] : undefined
+  // An insertion that was later deleted leaves an empty run, which the next insertion replaces.
+  if (does === did) return second === 0 ? later : undefined
+  return does === 'insert' && later.length === 2 && isRun(subject as unknown as Deleted, first, second)
+    ? [did, first as JsonValue, 0]
+    : undefined
 }
 
 /** Whether the deleted content is exactly the given id range, with no containers that others could have edited. */
-function isRun([id, size, , content]: Deleted, first: JsonValue, count: JsonValue): boolean {
+function isRun([id, size, , content]: Deleted, first: unknown, count: unknown): boolean {
   const isPlain = typeof content === 'string' || (content as JsonValue[][]).every((item) => item.length === 1)
   return id === first && size === count && isPlain
-}
-
-/** Returns the amount that an effect added to a counter, or NaN for other effects. */
-function counted([does, by]: Inverse): number {
-  return does === 'up' ? (by as number) : does === 'down' ? -(by as number) : NaN
 }

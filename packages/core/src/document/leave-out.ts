@@ -1,10 +1,11 @@
 /** Removes unsent changes, and rewrites the changes that follow them. */
+
 import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
-import * as limits from '../limits.ts'
 import { type ChangeHeader, openChange } from './change.ts'
+import { readFieldNames } from './change-fields.ts'
 import { rewriteChange } from './restamp.ts'
 
 /** The end of an actor's history once the omitted changes are removed. */
@@ -53,15 +54,10 @@ export function leaveOutChanges(changes: readonly Uint8Array[], isLeftOut: (inde
 /** Returns an unsent change without its edits of some root fields. Its author's later changes must be linked again. */
 export function leaveOutFields(bytes: Uint8Array, isLeftOut: (name: string) => boolean): Uint8Array {
   const { payloadAt } = openChange(bytes)
-  const reader = new Reader(bytes, payloadAt)
   const kept: Uint8Array[] = []
-  for (let left = reader.count(3); left > 0; left -= 1) {
-    const { at } = reader
-    const name = reader.string(limits.keyBytesMax)
-    reader.byte()
-    reader.skip(reader.varint())
-    if (!isLeftOut(name)) kept.push(bytes.subarray(at, reader.at))
-  }
+  readFieldNames(new Reader(bytes, payloadAt), ({ name }, from, to) => {
+    if (!isLeftOut(name)) kept.push(bytes.subarray(from, to))
+  })
   const writer = new Writer(bytes.length)
   writer.append(bytes.subarray(0, payloadAt))
   writer.varint(kept.length)

@@ -82,6 +82,40 @@ export interface ConversionHost<E> extends MigrationHost<E> {
   stash(edits: Unconverted): void
 }
 
+/** Translates between an encrypted document and what is stored of it. */
+interface Cipher {
+  migration(plain: Uint8Array, isHeld?: true): Promise<Uint8Array>
+  snapshot(stored: Uint8Array, isCopy: true): Promise<Uint8Array>
+  unsent(): Promise<Unsent>
+  seal(edits: Unconverted): object
+  stored(): { readonly replica: object }
+}
+
+/** What a client provides. `hostOf` makes the rest of a host from it. */
+export interface MigrationClient<E>
+  extends Pick<
+    ConversionHost<E>,
+    'mayWrite' | 'invalid' | 'failureOf' | 'warn' | 'retryLater' | 'onStatus' | 'lock' | 'download'
+  > {
+  readonly replica: MigrationHost<E>['replica'] & {
+    unsent?(): Promise<Unsent>
+    stash?(edits: readonly object[]): unknown
+  }
+  /** By default, the types of the migrations. */
+  readonly types: TypeTable | undefined
+  /** Submits a migration or, with a level, converted edits. */
+  send(payload: Uint8Array, level?: number): Promise<void>
+  /** Returns undefined for a plain document. */
+  cipher(): Cipher | undefined
+}
+
+/** What migrations require of a replica. */
+export interface Migrating {
+  readonly types: TypeTable
+  /** Marks a new document as one that needs none of the migrations. */
+  readonly incarnationSuffix: string
+}
+
 /**
  * Makes one attempt. Resolves to true if the client should subscribe again, and to false if the page has to reload.
  * @param obstacle why the device's whole copy cannot merge with the server's: that one, if it has another seed, or
@@ -117,6 +151,8 @@ export interface Upgraded {
 export interface MigrationPlan {
   /** The suffix that a new document adds to its incarnation to show that it does not need this migration. */
   readonly suffix?: string
+  /** The types of the old and the new schema. */
+  readonly types?: TypeTable
   readonly step: Step
   /** Marks a document as migrated without running the migration function. */
   readonly skip: Step
@@ -143,9 +179,10 @@ export interface MigrationPlan {
    * @param earlier what the last call for these steps has returned.
    */
   pruneUndo?(plans: readonly MigrationPlan[], doc: Doc, earlier: number | undefined): number
-  converter?<E>(plans: readonly MigrationPlan[], host: ConversionHost<E>): Converter
+  migrating?(plans: readonly MigrationPlan[]): Migrating
+  converter?<E>(plans: readonly MigrationPlan[], client: MigrationClient<E>): Converter
   /** Runs an open document's outstanding migrations whenever it is online and writable. */
-  start<E>(plans: readonly MigrationPlan[], host: MigrationHost<E>): MigrationRun<E>
+  start<E>(plans: readonly MigrationPlan[], client: MigrationClient<E>): MigrationRun<E>
 }
 
 export const PLAN: unique symbol = Symbol.for('joinery.plan')
@@ -153,7 +190,7 @@ export const PLAN: unique symbol = Symbol.for('joinery.plan')
 export const planOf = (migration: object): MigrationPlan => (migration as { readonly [PLAN]: MigrationPlan })[PLAN]
 
 /** Returns a type table for all types used before, between and after some migrations. */
-export function typesOfMigrations(migrations: readonly { readonly types: TypeTable }[]): TypeTable {
+export function typesOfMigrations(migrations: readonly { readonly types?: TypeTable }[]): TypeTable {
   return (tag, place) =>
-    migrations.reduce<ReturnType<TypeTable>>((made, { types }) => made ?? types(tag, place), undefined)
+    migrations.reduce<ReturnType<TypeTable>>((made, { types }) => made ?? types?.(tag, place), undefined)
 }

@@ -3,6 +3,7 @@
  * content-addressed actor, so equal replicas produce the same change. Replicas that differ produce different changes,
  * which would both take effect after a merge, so a host accepts only the first migration of each name.
  */
+
 import { type ReplicaId, replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -21,6 +22,7 @@ import type { Change } from './change.ts'
 import { CONTENT_MICROS, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
 import { hideUndeclaredFields, noteDroppedFields } from './dropped-fields.ts'
 import { emptyMigration, migrationChange, withIdsOf } from './migration-change.ts'
+import { hostOf, migrating } from './migration-host.ts'
 import { hasAuthor, hasMigration, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
 import { absentRecords, type Copy, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
@@ -119,6 +121,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   const isDone = (doc: Versioned): boolean => hasMigration(doc, replica)
   const plan: MigrationPlan = {
     suffix: incarnationSuffix(replica),
+    types,
     step: { name, isDone, change: (doc, ...rest) => change(doc.snapshot(), ...rest) },
     skip: { isDone, change: ({ incarnation }) => emptyMigration(replica, incarnation) },
     fields,
@@ -130,8 +133,9 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     },
     upgradeSeeded,
     pruneUndo,
-    converter,
-    start: (plans, host) => new Migrator(plans, host),
+    migrating,
+    converter: (plans, client) => converter(plans, hostOf(plans, client)),
+    start: (plans, client) => new Migrator(plans, hostOf(plans, client)),
     retirements: (position) =>
       retirementAuthors(from, to, position).map((author) => ({
         isDone: (doc) => hasAuthor(doc, author),

@@ -34,7 +34,7 @@ export class Spacing {
   readonly #text: TextContent
   readonly #pairs: Pairs = new Map()
   readonly #onWrite: () => void
-  readonly rivals: Rivals
+  declare readonly rivals: Rivals
   /** Separators whose surroundings have changed. */
   readonly #stale = new Set<number>()
   #activity: Activity = 'editing'

@@ -16,8 +16,8 @@ export class Encoder<S extends Site = Site> {
   /** The block's actor table: maps each reference number to an in-memory actor index. */
   declare readonly table: number[]
   readonly #references: number[]
-  /** Caches the last array that `refersAs` found equal to `table`. */
-  #alike: readonly number[] | undefined
+  /** Caches the last array that `copyUnread` found equal to `table`. @internal */
+  declare alike: readonly number[] | undefined
 
   /** @param table the sorted actors of a full state. A delta's table starts with the author and grows as needed. */
   constructor(site: S, table?: number[], writer: Writer = Writer.take()) {
@@ -47,14 +47,6 @@ export class Encoder<S extends Site = Site> {
 
   actor(actor: number): void {
     this.writer.varint(this.reference(actor))
-  }
-
-  /** Whether the block's actor table contains exactly these actors, in this order. */
-  refersAs(actors: readonly number[]): boolean {
-    if (actors !== this.#alike && (actors.length !== this.table.length || this.table.some((a, i) => a !== actors[i])))
-      return false
-    this.#alike = actors
-    return true
   }
 
   /** Returns the encoded bytes. The encoder must not be used afterwards. */

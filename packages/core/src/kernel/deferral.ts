@@ -1,12 +1,14 @@
 /** Scans the children of a loaded state without creating their containers, so that they can stay encoded. */
+
 import type { JsonValue } from '../codec/json.ts'
 import * as limits from '../limits.ts'
 import type { Container, Decoder, Encoder } from './container.ts'
+import type { Apply } from './contract.ts'
 import { deferral, type LazyContainer } from './lazy-container.ts'
 import * as $ from './members.ts'
 import { readPart } from './parts.ts'
 import * as tags from './tags.ts'
-import { ALL_PASSED, copyUnread, openUnread, type Unread } from './unread.ts'
+import { ALL_PASSED, copyUnread, openUnread, readUnread, type Unread } from './unread.ts'
 
 /** Optional methods for lazy decoding. Not part of `Container`, whose published type must stay compatible. */
 interface PartReader {
@@ -28,8 +30,33 @@ const readers = new WeakMap<object, Map<number, Container & Partial<PartReader>>
 
 /** Lets maps and nested records stay encoded after loading. Called by the code that creates them. */
 export function enableDeferral(): void {
-  deferral.skip = skip
+  deferral.skip = defer
+  deferral.open = open
   deferral.write = write
+}
+
+function defer(container: LazyContainer, input: Decoder): Apply | undefined {
+  const unread = container[$.place].parent && container.isBottom() ? skip(container, input) : undefined
+  if (!unread) return undefined
+  return () => {
+    container[$.unread] = unread
+  }
+}
+
+function open(container: LazyContainer, unread: Unread): void {
+  container[$.unread] = undefined
+  try {
+    openUnread(unread, (input) => container[$.readContent](input))
+  } catch (error) {
+    container[$.unread] = unread
+    throw error
+  }
+}
+
+/** Returns still-encoded content as JSON, if that is possible without creating containers. */
+export function unreadJson(container: LazyContainer): JsonValue | undefined {
+  const unread = container[$.unread]
+  return unread && readUnread(unread, (input) => container[$.jsonIn]?.(input))
 }
 
 function write(container: LazyContainer, out: Encoder, unread: Unread): void {

@@ -52,7 +52,10 @@ export function openUnread(unread: Unread, read: (input: Decoder) => Apply): voi
 
 /** Copies an undecoded block verbatim. Writes nothing and returns false if the actor table has changed. */
 export function copyUnread(out: Encoder, { input, at, end }: Unread): boolean {
-  if (!out.refersAs(input.actors)) return false
+  const { actors } = input
+  if (actors !== out.alike && (actors.length !== out.table.length || out.table.some((a, i) => a !== actors[i])))
+    return false
+  out.alike = actors
   out.writer.append(input.reader.bytes.subarray(at, end))
   return true
 }

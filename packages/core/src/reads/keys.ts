@@ -7,7 +7,6 @@ import { findContainer } from '../document/find.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
-import type { Spec } from '../kernel/spec.ts'
 import * as tags from '../kernel/tags.ts'
 import { recordOf, type StoredRecord } from './records.ts'
 
@@ -20,36 +19,6 @@ export const MEMBERS = '//'
 
 /** A container, or a plain value inside one. */
 export type Part = readonly [container: Container, step?: string | number | undefined]
-
-/** Collects the dependencies of one run of a selector. */
-export interface Dependencies {
-  /** The containers handed to the selector. An opaque result may hold references to any of them. */
-  readonly held: Set<Container>
-  /** Records a dependency on a value's `CONTENT`, `SHAPE` or `MEMBERS`, and on the shape of all its ancestors. */
-  note(aspect: string, ...part: Part): void
-  /** Records a read and returns the handle for the selector, wrapped in a proxy if it is a collection. */
-  handOut(handle: unknown, container: Container, spec: Spec | undefined): unknown
-}
-
-/** What one run of a selector reads of lists, trees and maps. */
-export interface CollectionReads {
-  /** Adds dependencies on the enclosing records with required fields, since an edit can hide them. */
-  noteRequired(container: Container): void
-  /** Returns the proxy of a container, or undefined if that is no collection. */
-  viewOf(container: Container, spec: Spec | undefined): object | undefined
-  /** Returns the collection behind a proxy, or undefined for any other value. */
-  behind(value: unknown): Container | undefined
-}
-
-export interface CollectionTracking {
-  track(reads: Dependencies): CollectionReads
-  /** Invalidates each enclosing collection whose changed element is not a record. Only records track their reads. */
-  addMisfits(container: Container, changed: Set<string>): void
-}
-
-/** Returns undefined if a container's document has no list, map or tree. */
-export const trackingAt = (container: Container): CollectionTracking | undefined =>
-  container[$.place].site.collections as CollectionTracking | undefined
 
 /** Returns the dependency key of a container or plain value, followed by the keys of its ancestors. */
 export function keysOf(...[container, step]: Part): string[] {
@@ -80,7 +49,15 @@ export function changedKeys(root: object, patches: readonly Patch[]): Set<string
     const keys = keysOf(...part)
     changed.add(keys[0] + SHAPE).add(keys[1] + MEMBERS)
     for (const key of keys) changed.add(key + CONTENT)
-    trackingAt(part[0])?.addMisfits(part[0], changed)
+    addMisfits(part[0], changed)
   }
   return changed
+}
+
+/** Invalidates each enclosing collection whose changed element is not a record. Only records track their reads. */
+function addMisfits(container: Container, changed: Set<string>): void {
+  const { parent } = container[$.place]
+  if (parent === undefined) return
+  if (container[$.tag] !== tags.struct && parent[$.tag] !== tags.struct) changed.add(keysOf(parent)[0] + MEMBERS)
+  addMisfits(parent, changed)
 }

@@ -46,7 +46,7 @@ export class RepeatedEdits {
   #typing: Typing | undefined
   readonly #edit: Repetition & { steps: Repetition['steps']; writes: Repetition['writes'] }
   /** Relates the ids of elements to those of their copies. @internal */
-  readonly ids: RepeatedElements
+  declare readonly ids: RepeatedElements
 
   constructor({ isDiscarding = false, anchoring, merging, skipsKey, rename }: RepeatOptions = {}) {
     const skip = (): void => {

@@ -245,7 +245,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
 
   /** @internal */
   isBottom(): boolean {
-    if (this[$.isUnread]) return false
+    if (this[$.unread]) return false
     if (!this.#presences) return true
     const { site } = this[$.place]
     return this.plain.isBottom(site) && this.slots.isBottom(site) && this[$.generations]?.isBottom() !== false

@@ -19,6 +19,7 @@ import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidd
 import { hiddenValues, purgedKeys } from '../format-2/maps.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { copyOf } from '../kernel/copying.ts'
+import { unreadJson } from '../kernel/deferral.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import { enableAssignments } from '../kernel/lists/assign.ts'
 import * as $ from '../kernel/members.ts'
@@ -286,7 +287,7 @@ export class OrMap<
 
   /** Returns the visible values as a plain object, with keys in code-unit order. */
   toJSON(): Record<string, MemberJson<H>> {
-    const unread = this.values?.json ? undefined : this[$.unreadJson]()
+    const unread = this.values?.json ? undefined : unreadJson(this)
     if (unread !== undefined) return unread as Record<string, MemberJson<H>>
     return Object.fromEntries(
       this.#keys()

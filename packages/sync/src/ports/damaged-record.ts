@@ -12,7 +12,7 @@ export type DamagedRecord =
  */
 export class DamagedRecordError extends DamagedStoreError {
   /** Identifies the record that cannot be read. */
-  readonly record: DamagedRecord
+  declare readonly record: DamagedRecord
 
   constructor(record: DamagedRecord) {
     const { type, tenant, id } = record

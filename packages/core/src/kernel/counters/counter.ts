@@ -96,6 +96,12 @@ export abstract class Counter extends Container {
   }
 
   /** @internal */
+  override [$.merge](earlier: Inverse, later: Inverse): Inverse | undefined {
+    const sum = amountOf(earlier) + amountOf(later)
+    return Number.isSafeInteger(sum) ? [sum < 0 ? 'down' : 'up', Math.abs(sum)] : undefined
+  }
+
+  /** @internal */
   override [$.visitAuthors](visit: (actor: number) => void): void {
     for (const state of this.#states) state.visitAuthors(visit)
   }
@@ -194,4 +200,9 @@ export abstract class Counter extends Container {
   [$.repeater](): Repeater {
     return repeatCount
   }
+}
+
+/** Returns the amount that an effect added to a counter, or NaN for other effects. */
+function amountOf([does, by]: Inverse): number {
+  return does === 'up' ? (by as number) : does === 'down' ? -(by as number) : NaN
 }

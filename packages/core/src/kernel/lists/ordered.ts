@@ -18,7 +18,7 @@ import { dotCounterMax } from '../../limits.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
 import { NO_RUNS, RunColumns } from '../../sequence/run-columns.ts'
 import { Sequence } from '../../sequence/sequence.ts'
-import type { Decoder, Encoder, Place } from '../container.ts'
+import type { Container, Decoder, Encoder, Place } from '../container.ts'
 import type { Apply } from '../contract.ts'
 import { dotOrder } from '../dots.ts'
 import * as $ from '../members.ts'
@@ -85,7 +85,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** Whether an id is missing, unless the sequence is in a purged element, where edits have no effect. @internal */
   [$.lacks](id: number): boolean {
     for (let { parent, step } = this[$.place]; parent; { parent, step } = parent[$.place]) {
-      if (parent instanceof Ordered && parent[$.isTooLate]?.(step as number)) return false
+      if ((parent as Container as Ordered<C>)[$.isTooLate]?.(step as number)) return false
     }
     return !this[$.sequence].has(dotActor(id), dotCounter(id))
   }

@@ -46,7 +46,7 @@ interface Subscription {
 /** The base class of `RemoteDocument`. It exchanges whole bundles unless it is given the codec of short ones. */
 export class BareRemote {
   /** The options that the document was created with. */
-  readonly options: RemoteOptions
+  declare readonly options: RemoteOptions
   readonly #events: FollowedEvents
   readonly #sender: Sender
   readonly #signals: Signals

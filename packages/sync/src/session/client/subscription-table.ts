@@ -21,7 +21,7 @@ type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Cl
 
 export class SubscriptionTable {
   readonly documents: Set<Followed> = new Set()
-  readonly uploads: Uploads
+  declare readonly uploads: Uploads
   readonly #session: DocumentSession
   readonly #options: SyncSessionOptions
   readonly #byHandle = new Map<number, Followed>()

@@ -8,8 +8,8 @@ interface Part {
 }
 
 export class Assembly {
-  readonly name: string
-  readonly bytes: Uint8Array
+  declare readonly name: string
+  declare readonly bytes: Uint8Array
   offset = 0
 
   /** @param name identifies the payload that a part belongs to. */

@@ -70,9 +70,9 @@ export class SessionRefusal extends Error {
   /** The name of the error class, as shown in stack traces. */
   override readonly name = 'SessionRefusal'
   /** Identifies the cause. Test this rather than the message, whose wording may change. */
-  readonly code: RefusalCode
+  declare readonly code: RefusalCode
   /** Milliseconds to wait before retrying; 0 if retrying will not help. */
-  readonly retryAfterMs: number
+  declare readonly retryAfterMs: number
 
   constructor(
     code: RefusalCode,
