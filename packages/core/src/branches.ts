@@ -7,8 +7,8 @@
  * total of the two histories wins.
  */
 import type { ActorId } from './causality/actor.ts'
-import { CausalContext } from './causality/causal-context.ts'
 import { dotActor, dotCounter, packDot } from './causality/dot.ts'
+import { DotPrefixes } from './causality/dot-prefixes.ts'
 import { HybridClock } from './causality/hybrid-clock.ts'
 import { PAST_ACTOR } from './document/history.ts'
 import type { PastState } from './document/past.ts'
@@ -82,7 +82,7 @@ interface Renamed {
 }
 
 function renamePast(past: PastState, actors: readonly number[], renamed: ReadonlyMap<number, Renamed>): PastState {
-  const context = new CausalContext()
+  const context = new DotPrefixes()
   const checks: number[] = []
   const heads = new Set<number>()
   const know = (actor: number, counter: number, check: number): void => {

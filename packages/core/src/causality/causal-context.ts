@@ -3,43 +3,34 @@
  * and accurate causality tracking for eventually consistent stores", 2014). Runs adjacent to the prefix are merged into
  * it.
  *
- * Actors are `ActorTable` indices. A document applies changes in causal order, so its context has only prefixes.
+ * Actors are `ActorTable` indices.
  */
+
 import { firstWhere } from '../lists.ts'
 import { dotActor, dotCounter } from './dot.ts'
+import { DotPrefixes } from './dot-prefixes.ts'
 
 /** A set of known dots, stored for each actor as a gapless prefix and the runs beyond it. */
-export class CausalContext {
-  readonly #prefix: number[] = []
+export class CausalContext extends DotPrefixes {
   /** Each actor's known counters beyond its first gap, as sorted, disjoint, non-adjacent ranges: `[first, last, …]`. */
   #cloud: (number[] | undefined)[] = []
 
-  /** Returns the highest counter up to which all dots of an actor are known. */
-  prefix(actor: number): number {
-    return this.#prefix[actor] ?? 0
-  }
-
   /** An exclusive upper bound on the indices of the actors in this context. */
-  get actorCount(): number {
-    return Math.max(this.#prefix.length, this.#cloud.length)
+  override get actorCount(): number {
+    return Math.max(super.actorCount, this.#cloud.length)
   }
 
   /** Returns whether no dot of the actor is known. */
-  isEmpty(actor: number): boolean {
+  override isEmpty(actor: number): boolean {
     return this.prefix(actor) === 0 && !this.#cloud[actor]
   }
 
-  /** Returns whether a packed dot is known. */
-  has(dot: number): boolean {
-    return this.covers(dot, 1)
-  }
-
   /** Whether all `count` consecutive dots starting at `dot` are known. */
-  covers(dot: number, count: number): boolean {
+  override covers(dot: number, count: number): boolean {
     const actor = dotActor(dot)
     const counter = dotCounter(dot)
     const last = counter + count - 1
-    if (last <= (this.#prefix[actor] ?? 0)) return true
+    if (last <= this.prefix(actor)) return true
     const runs = this.#cloud[actor]
     if (!runs) return false
     const at = firstEndingAt(runs, counter)
@@ -47,9 +38,8 @@ export class CausalContext {
   }
 
   /** Marks all of an actor's dots up to `counter` as known. Used for dots that are added in order. */
-  advance(actor: number, counter: number): void {
-    while (this.#prefix.length <= actor) this.#prefix.push(0)
-    if (counter > (this.#prefix[actor] as number)) this.#prefix[actor] = counter
+  override advance(actor: number, counter: number): void {
+    super.advance(actor, counter)
     if (this.#cloud[actor]) this.#compact(actor)
   }
 
@@ -75,7 +65,7 @@ export class CausalContext {
       prefix = Math.max(prefix, runs[taken + 1] as number)
       taken += 2
     }
-    this.#prefix[actor] = prefix
+    super.advance(actor, prefix)
     if (taken === runs.length) this.#cloud[actor] = undefined
     else runs.splice(0, taken)
   }
@@ -100,8 +90,8 @@ export class CausalContext {
   }
 
   /** Forgets all dots. */
-  clear(): void {
-    this.#prefix.length = 0
+  override clear(): void {
+    super.clear()
     this.#cloud = []
   }
 }

@@ -1,6 +1,7 @@
 /** Decodes and applies incoming changes, reusing one reader and decoder for all of them. */
-import { CausalContext } from '../causality/causal-context.ts'
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import { DotPrefixes } from '../causality/dot-prefixes.ts'
 import { Reader } from '../codec/reader.ts'
 import { viewOf } from '../codec/words.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
@@ -131,7 +132,7 @@ export class ChangeReader {
   }
 
   #reserve(actor: number, last: number): void {
-    this.#input.reserved = new CausalContext()
+    this.#input.reserved = new DotPrefixes()
     this.#input.reserved.advance(actor, last)
     checkMentioned(this.#input, actor, last)
   }

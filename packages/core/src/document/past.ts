@@ -3,7 +3,7 @@
  * change depends on. A head is always its actor's last dot, so the heads are stored as a set of actors.
  */
 import type { ActorId } from '../causality/actor.ts'
-import { CausalContext } from '../causality/causal-context.ts'
+import { DotPrefixes } from '../causality/dot-prefixes.ts'
 import { VersionVector } from '../causality/version-vector.ts'
 import type { Site } from '../kernel/site.ts'
 import { type ChangeHeader, type Head, lastOf } from './change.ts'
@@ -11,9 +11,9 @@ import type { ChangeSeal } from './doc-types.ts'
 
 /** A document's version as stored in a snapshot, by actor index. */
 export interface PastState {
-  readonly context: CausalContext
+  readonly context: DotPrefixes
   /** The dots that have stand-ins. */
-  readonly reserved?: CausalContext | undefined
+  readonly reserved?: DotPrefixes | undefined
   /** Checksum of the last change of each actor. */
   readonly checks: readonly number[]
   /** The actors whose last dot is a head: no known change depends on it. */
@@ -32,7 +32,7 @@ export interface ChainEntry extends Head {
 export const NO_ACTOR = -1
 
 export class Past implements PastState {
-  readonly context: CausalContext = new CausalContext()
+  readonly context: DotPrefixes = new DotPrefixes()
   readonly checks: number[] = []
   heads: Set<number> = new Set()
   /** The actor of the only head, or `NO_ACTOR` unless there is exactly one head. */
@@ -54,7 +54,7 @@ export class Past implements PastState {
     return index === undefined ? 0 : this.context.prefix(index)
   }
 
-  get reserved(): CausalContext | undefined {
+  get reserved(): DotPrefixes | undefined {
     return this.#site.reserved
   }
 
@@ -66,7 +66,7 @@ export class Past implements PastState {
 
   /** Records a stand-in. It follows the change that it stands for, so the heads do not depend on which came first. */
   reserve(actor: number, last: number): void {
-    this.#site.reserved ??= new CausalContext()
+    this.#site.reserved ??= new DotPrefixes()
     this.#site.reserved.advance(actor, last)
     this.#followReserved(actor)
   }

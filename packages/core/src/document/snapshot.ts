@@ -6,7 +6,7 @@
  */
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
-import { CausalContext } from '../causality/causal-context.ts'
+import { DotPrefixes } from '../causality/dot-prefixes.ts'
 import { VersionVector } from '../causality/version-vector.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { readUint32, writeUint32 } from '../codec/numbers.ts'
@@ -155,8 +155,8 @@ export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
 export function readSnapshot(bytes: Uint8Array, site: Site): Snapshot {
   const read = readPreamble(bytes, site.actors)
   const actors = read.ids.map((id) => site.actors.intern(id))
-  const context = new CausalContext()
-  const reserved = read.awaited.length > 0 ? new CausalContext() : undefined
+  const context = new DotPrefixes()
+  const reserved = read.awaited.length > 0 ? new DotPrefixes() : undefined
   const checks: number[] = []
   for (const [i, actor] of actors.entries()) {
     context.advance(actor, read.counters[i] as number)

@@ -3,8 +3,9 @@
  * author, who cannot have made one: that would come after the change which has not arrived. The author of a
  * converted value is a derived actor, which makes no changes at all.
  */
-import type { CausalContext } from '../causality/causal-context.ts'
+
 import { dotActor, packDot } from '../causality/dot.ts'
+import type { DotPrefixes } from '../causality/dot-prefixes.ts'
 import type { Site } from '../kernel/site.ts'
 import { elementsIn, indexOf, type Order } from './elements.ts'
 import type { MarkTable, Piece } from './mark-table.ts'
@@ -19,8 +20,8 @@ export interface Arrival extends Range {
 export interface Side {
   readonly order: Order
   readonly marks: MarkTable
-  readonly context: CausalContext | undefined
-  readonly reserved: CausalContext | undefined
+  readonly context: DotPrefixes | undefined
+  readonly reserved: DotPrefixes | undefined
   content(index: number, count: number): Content
 }
 

@@ -4,6 +4,7 @@ import * as limits from '../limits.ts'
 import { type Decoder, type Encoder, type Frame, reusedActor } from './codec.ts'
 import type { Container } from './container.ts'
 import type { Apply, StandaloneCodec } from './contract.ts'
+import { deferDeletion } from './lists/early-deletions.ts'
 import * as $ from './members.ts'
 import { SELF, type Site } from './site.ts'
 import { PlainCodec } from './standalone.ts'
@@ -12,7 +13,7 @@ class CausalCodec extends PlainCodec {
   protected override [$.writeContext]({ site, table, writer }: Encoder, whole: boolean): void {
     const own = site.last >= site.first ? [site.first, site.last] : []
     for (const actor of table) {
-      const runs = whole ? (site.context?.runs(actor) ?? []) : actor === SELF ? own : []
+      const runs = whole ? contextOf(site).runs(actor) : actor === SELF ? own : []
       writer.varint(runs.length / 2)
       let end = 0
       for (let i = 0; i < runs.length; i += 2) {
@@ -39,9 +40,19 @@ class CausalCodec extends PlainCodec {
     const context = claim as CausalContext
     if (lastOwn(context) > ownLast) reusedActor()
     if (site.resuming && context.runs(SELF).length > 2) reader.invalid('value out of range')
+    site.deferDeletion = deferDeletion
     apply()
-    site.context?.join(context)
+    contextOf(site).join(context)
   }
+}
+
+/** A value begins with its own dots, which have no gaps. */
+function contextOf(site: Site): CausalContext {
+  if (site.context && 'runs' in site.context) return site.context as CausalContext
+  const context = new CausalContext()
+  context.advance(SELF, site.context?.prefix(SELF) ?? 0)
+  site.context = context
+  return context
 }
 
 /** The last counter of the local actor. */

@@ -1,13 +1,13 @@
 /** Base class of types that merge by causality. Counters and grow-only sets need no causal context. */
 import type { Actor } from '../causality/actor.ts'
-import { CausalContext } from '../causality/causal-context.ts'
+import { DotPrefixes } from '../causality/dot-prefixes.ts'
 import { Container, type Place } from './container.ts'
 import * as $ from './members.ts'
 
 export abstract class CausalContainer extends Container {
   constructor(at: Actor | Place) {
     super(at)
-    this[$.place].site.context ??= new CausalContext()
+    this[$.place].site.context ??= new DotPrefixes()
   }
 
   /** @internal */

@@ -3,7 +3,7 @@
  * indices and references, which are indices into the block's own actor table. Dots are encoded in `dots.ts` and nested
  * containers in `parts.ts`, because counters need neither.
  */
-import type { CausalContext } from '../causality/causal-context.ts'
+import type { DotPrefixes } from '../causality/dot-prefixes.ts'
 import type { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
@@ -72,11 +72,11 @@ export interface Frame {
    * The causal context of a full state; absent for a delta. If the context includes a dot but the state has no content
    * for that dot, the content was removed.
    */
-  readonly context?: CausalContext | undefined
+  readonly context?: DotPrefixes | undefined
   /** The dots that the block's header declares. All content in the block must use one of them. */
   readonly claim: Claim
   /** The further dots that a stand-in or snapshot may have as placeholders in its sequences. @internal */
-  readonly reserved?: CausalContext | undefined
+  readonly reserved?: DotPrefixes | undefined
   /** The default timestamp for writes that do not have their own. */
   readonly time?: number
   /** The author, if the block is a change. */
@@ -94,10 +94,10 @@ export class Decoder<S extends Site = Site> implements Frame {
   declare readonly reader: Reader
   declare readonly site: S
   declare actors: readonly number[]
-  declare readonly context: CausalContext | undefined
+  declare readonly context: DotPrefixes | undefined
   declare readonly claim: Claim
   /** @internal */
-  declare reserved: CausalContext | undefined
+  declare reserved: DotPrefixes | undefined
   /** Called with the ids that a change needs in each sequence. @internal */
   declare needs?: (sequence: object, id: number) => void
   /** Called with the derived actors whose lists and texts the change brings. @internal */

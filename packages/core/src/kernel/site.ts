@@ -7,7 +7,7 @@
 
 import { spend } from '../budget.ts'
 import { type Actor, ActorTable, replicaOf } from '../causality/actor.ts'
-import type { CausalContext } from '../causality/causal-context.ts'
+import type { DotPrefixes } from '../causality/dot-prefixes.ts'
 import type { HybridClock } from '../causality/hybrid-clock.ts'
 import { DERIVED } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
@@ -29,9 +29,9 @@ export class Site {
    * The known dots, or undefined if no container needs a causal context to merge. Excludes the dots of the change in
    * progress until `settle` is called.
    */
-  declare context: CausalContext | undefined
+  declare context: DotPrefixes | undefined
   /** The dots for which a document has stand-ins, known or not. Undefined if it has none. @internal */
-  declare reserved: CausalContext | undefined
+  declare reserved: DotPrefixes | undefined
   /**
    * Actors that the state may refer to although none of their dots is known, as when a removal or transfer arrives
    * before their writes. The encoded actor table must include them.
@@ -76,6 +76,8 @@ export class Site {
   }
   /** Maps list elements to the copies that undo has created for them. */
   copies: Copies | undefined
+  /** Records the deletion of ids that a list or text lacks. Set once a standalone value merges. @internal */
+  declare deferDeletion: ((list: object, ids: { actor: number; counter: number; count: number }) => void) | undefined
   /** Only set if there is an undo manager. See `shared-edits.ts`. */
   joint: UndoState | undefined
   /** The edits that merges have made necessary. @internal */
@@ -93,7 +95,7 @@ export class Site {
   /** The timestamp of the current change, assigned on first use. */
   #time = UNKNOWN
 
-  constructor(actor: Actor, standalone: boolean, context?: CausalContext) {
+  constructor(actor: Actor, standalone: boolean, context?: DotPrefixes) {
     this.context = context
     this.reserved = undefined
     this.clock = actor.clock

@@ -7,6 +7,7 @@
  * order, and an early one must not make the receiver treat the missing ones as known (Almeida, Shoker, Baquero, "Delta
  * state replicated data types", 2018).
  */
+import type { CausalContext } from '../causality/causal-context.ts'
 import { Reader } from '../codec/reader.ts'
 import { type Claim, Decoder, Encoder, type Frame, unknownTypes } from './codec.ts'
 import type { Container } from './container.ts'
@@ -99,6 +100,6 @@ export function loadEncoded<C extends Container>(container: C, encoded: Uint8Arr
   site.resuming = true
   container.join(encoded)
   site.resuming = false
-  site.resumeAfter(site.context?.runs(SELF).at(-1) ?? 0)
+  site.resumeAfter((site.context as CausalContext | undefined)?.runs(SELF).at(-1) ?? 0)
   return container
 }

@@ -93,8 +93,13 @@ export abstract class Movable extends LocalMoves {
     const actor = dotActor(element)
     const counter = dotCounter(element)
     const known = this[$.sequence].has(actor, counter)
-    if (known ? !this[$.sequence].isVisible(actor, counter) : this[$.isEarly](element))
-      this[$.moves].markDeleted(element)
+    if (known ? !this[$.sequence].isVisible(actor, counter) : this.#isEarly(element)) this[$.moves].markDeleted(element)
+  }
+
+  /** Whether the deletion of an id has arrived before the id. */
+  #isEarly(dot: number): boolean {
+    if (this[$.early]?.covers(dot, 1)) return true
+    return this[$.waiting].some(({ run }) => run.deleted && dot >= firstDot(run) && dot < firstDot(run) + run.count)
   }
 
   /** Orders runs so that each move target comes after both its parent and the moved element. @internal */
@@ -137,7 +142,9 @@ export abstract class Movable extends LocalMoves {
     // If this move target is already buffered, keep the entry that has content.
     const moved = this[$.moves].at(packDot(run.actor, run.counter)) !== undefined
     if (moved && !run.deleted && !(content[run.offset] instanceof Moved)) {
-      this[$.dropWaiting](run.actor, run.counter, run.count)
+      this[$.waiting] = this[$.waiting].filter(
+        ({ run: other }) => firstDot(other) !== firstDot(run) || other.count !== run.count,
+      )
     }
     super[$.wait](entry)
   }

@@ -12,7 +12,6 @@
  */
 
 import type { Actor } from '../../causality/actor.ts'
-import { CausalContext, subtractRuns } from '../../causality/causal-context.ts'
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { dotCounterMax } from '../../limits.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
@@ -25,10 +24,10 @@ import * as $ from '../members.ts'
 import { sees } from '../seen.ts'
 import { openUnread, type Unread } from '../unread.ts'
 import { PendingRuns } from './pending-runs.ts'
-import { knownIn, piecesOf } from './pieces.ts'
+import { piecesOf } from './pieces.ts'
 import { type Entry, inDocument, loadRuns, type ReadContent, readDelta, readEntries, readPart } from './run-block.ts'
 import { orderRuns, withoutDuplicates } from './run-order.ts'
-import { firstDot, type Ids, ROOT, type Run, readIds, readSingle, sliceRun, toIds, writeIds } from './runs.ts'
+import { firstDot, type Ids, ROOT, type Run, readIds, readSingle, sliceRun, writeIds } from './runs.ts'
 
 /** A loaded sequence that has not been decoded yet. */
 interface UnreadIds extends Unread {
@@ -36,13 +35,24 @@ interface UnreadIds extends Unread {
   readonly shown: number
 }
 
+/** The ids whose deletion has arrived before their insertion. See `early-deletions.ts`. */
+export interface EarlyDeletions {
+  covers(dot: number, count: number): boolean
+  isEmpty(actor: number): boolean
+  /** Deletes those among ids that have just arrived. */
+  applyTo(ids: Ids): void
+  /** Returns those that are still missing, and forgets the others. */
+  missing(table: readonly number[]): Ids[]
+}
+
 export abstract class Ordered<C> extends PendingRuns<C> {
   #sequence: Sequence
   #readsContent: ReadContent<C> | undefined
   #unread: UnreadIds | undefined
-  #waiting: Entry<C>[] = NOTHING_YET
-  /** Ids whose deletion arrived before their insertion. */
-  #deferred: CausalContext | undefined
+  /** The runs that lack their parent. @internal */
+  protected [$.waiting]: Entry<C>[] = NOTHING_YET
+  /** @internal */
+  protected [$.early]: EarlyDeletions | undefined = undefined
 
   constructor(at: Actor | Place) {
     super(at)
@@ -100,7 +110,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Records a deletion of ids that have not arrived yet. @internal */
   protected [$.buryEarly](actor: number, counter: number, count: number): void {
-    this.#defer(actor, counter, counter + count - 1)
+    this[$.place].site.deferDeletion?.(this, { actor, counter, count })
   }
 
   /** Merges a block's tombstones for ids that are already known. @internal */
@@ -111,17 +121,10 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** Called for each run of tombstones in a block, before it is merged. @internal */
   protected [$.arriveDeleted](_ids: Ids): void {}
 
-  /** Whether the deletion of an id has arrived before the id. @internal */
-  protected [$.isEarly](dot: number): boolean {
-    if (this.#deferred?.has(dot)) return true
-    const holds = ({ run }: Entry<C>): boolean => run.deleted && dot >= firstDot(run) && dot < firstDot(run) + run.count
-    return this.#waiting.some(holds)
-  }
-
   /** @internal */
   [$.reset](): void {
     const { site } = this[$.place]
-    for (const { run } of this.#waiting) this.#deleteWaiting(run)
+    for (const { run } of this[$.waiting]) this.#deleteWaiting(run)
     if (this.length === 0) return
     if (!site.observes) {
       this[$.deleteRange](0, this.length)
@@ -132,7 +135,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Deletes a run that is still waiting for its parent, as part of a reset. */
   #deleteWaiting({ actor, counter, count, deleted }: Run): void {
-    if (deleted || this.#deferred?.covers(packDot(actor, counter), count)) return
+    if (deleted || this[$.early]?.covers(packDot(actor, counter), count)) return
     this[$.place].site.mark()
     this[$.buryEarly](actor, counter, count)
     this[$.gone] = added(this[$.gone], { actor, counter, count })
@@ -140,13 +143,13 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** @internal */
   isBottom(): boolean {
-    return !this.#unread && this.#sequence.idCount === 0 && this.#waiting.length === 0 && !this.#deferred
+    return !this.#unread && this.#sequence.idCount === 0 && this[$.waiting].length === 0 && !this[$.early]
   }
 
   /** @internal */
   [$.mentions](actor: number): boolean {
-    if (this.#waiting.some(({ run }) => run.actor === actor || run.placement.parentActor === actor)) return true
-    return this.#deferred !== undefined && !this.#deferred.isEmpty(actor)
+    if (this[$.waiting].some(({ run }) => run.actor === actor || run.placement.parentActor === actor)) return true
+    return this[$.early]?.isEmpty(actor) === false
   }
 
   /** @internal */
@@ -155,8 +158,8 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     this.#sequence.clear()
     this[$.gone] = NOTHING_YET
     this.inserted = false
-    this.#waiting = NOTHING_YET
-    this.#deferred = undefined
+    this[$.waiting] = NOTHING_YET
+    this[$.early] = undefined
     this[$.forgetRestored]()
   }
 
@@ -167,9 +170,9 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     if (actors.length > 1) actors.sort((a, b) => out.reference(a) - out.reference(b))
     for (const actor of actors) this[$.sequence].collect(runs, actor)
     this[$.writeRuns](out, runs, [{ content: undefined, from: 0, count: this.length }])
-    writeIds(out, this.#deferredIds(out.table))
+    writeIds(out, this[$.early]?.missing(out.table) ?? [])
     const order = dotOrder(out)
-    const waiting = [...this.#waiting].sort((a, b) => order(firstDot(a.run), firstDot(b.run)))
+    const waiting = [...this[$.waiting]].sort((a, b) => order(firstDot(a.run), firstDot(b.run)))
     const columns = waiting.length === 0 ? NO_RUNS : new RunColumns()
     for (const { run } of waiting) {
       const { parentActor, parentCounter, side } = run.placement
@@ -181,23 +184,6 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       columns,
       shown.map(({ run, content }) => ({ content, from: run.offset, count: run.count })),
     )
-  }
-
-  /** Returns the ids whose deletion has arrived but whose insertion has not. Stops tracking ids that have arrived. */
-  #deferredIds(table: readonly number[]): Ids[] {
-    const deferred = this.#deferred
-    if (!deferred) return []
-    const left = table.flatMap((actor) => {
-      const runs = deferred.runs(actor)
-      if (runs.length === 0) return []
-      return toIds(
-        actor,
-        subtractRuns(runs, knownIn(this[$.sequence], actor, runs[0] as number, runs.at(-1) as number)),
-      )
-    })
-    this.#deferred = undefined
-    for (const { actor, counter, count } of left) this.#defer(actor, counter, counter + count - 1)
-    return left
   }
 
   /** @param isOpening whether the input is the stored state whose decoding was deferred. @internal */
@@ -224,7 +210,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Fast path: merges a delta that consists of deletions and at most one inserted run. @internal */
   override [$.joinPlain](input: Decoder): boolean {
-    if (this.#unread || this.#waiting.length > 0) return false
+    if (this.#unread || this[$.waiting].length > 0) return false
     const { reader } = input
     const { at } = reader
     if (this[$.joinTyped]?.(input)) return true
@@ -299,7 +285,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       else this[$.put](entry)
     }
     for (const ids of gone) this.#delete(ids)
-    if (waiting.length > 0 || this.#waiting.length > 0) this.#release(waiting)
+    if (waiting.length > 0 || this[$.waiting].length > 0) this.#release(waiting)
     this[$.learnRestored]()
   }
 
@@ -360,14 +346,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** Buffers a run until its dependencies have arrived. @internal */
   protected [$.wait](entry: Entry<C>): void {
     this[$.place].site.mentioned.add(entry.run.actor)
-    this.#waiting = added(this.#waiting, entry)
-  }
-
-  /** Drops the waiting run with exactly these ids. @internal */
-  protected [$.dropWaiting](actor: number, counter: number, count: number): void {
-    this.#waiting = this.#waiting.filter(
-      ({ run }) => run.actor !== actor || run.counter !== counter || run.count !== count,
-    )
+    this[$.waiting] = added(this[$.waiting], entry)
   }
 
   /** @internal */
@@ -391,30 +370,18 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const position = this[$.sequence].integrate(run.actor, run.counter, run.count, run.placement, run.deleted)
     if (run.deleted) this[$.arriveHidden](run)
     else this[$.insertContent](position, content, run.offset, run.count)
-    if (!this.#deferred) return
-    const deferred = this.#deferred.runs(run.actor)
-    for (let i = 0; i < deferred.length; i += 2) {
-      const first = Math.max(run.counter, deferred[i] as number)
-      const last = Math.min(run.counter + run.count - 1, deferred[i + 1] as number)
-      if (first <= last) this[$.bury](run.actor, first, last - first + 1)
-    }
+    this[$.early]?.applyTo(run)
   }
 
   /** Retries the waiting runs, together with newly received ones. */
   #release(arrived: readonly Entry<C>[]): void {
     this.#arriveAll(arrived)
-    const entries = withoutDuplicates([...this.#waiting, ...arrived], (run) =>
-      this.#defer(run.actor, run.counter, run.counter + run.count - 1),
+    const entries = withoutDuplicates([...this[$.waiting], ...arrived], (run) =>
+      this[$.place].site.deferDeletion?.(this, run),
     )
     const { ordered, circular } = orderRuns(entries)
-    this.#waiting = [...circular]
+    this[$.waiting] = [...circular]
     for (const entry of this[$.arrange](ordered)) this[$.integrate](entry)
-  }
-
-  #defer(actor: number, first: number, last: number): void {
-    this[$.place].site.mentioned.add(actor)
-    this.#deferred ??= new CausalContext()
-    this.#deferred.add(actor, first, last)
   }
 
   #delete(ids: Ids): void {
