@@ -16,11 +16,11 @@ import {
   text,
   tree,
 } from '@joinery/core'
+import type { Readable } from '@joinery/core/internal'
 import { testActor } from '@joinery/testing'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { keepFormat1 } from '../../core/test/migrations/format-1.ts'
-import { Readers } from '../src/binding/readers.ts'
 import { selectPath, selectWith, valueAt } from '../src/binding/select.ts'
 
 const card = struct({ name: lww<string>(), note: text() })
@@ -44,7 +44,7 @@ type Cards = Root['cards']
 const KEYS = ['a', 'b', 'c']
 const newDoc = (name: string): Doc => new SchemaDoc({ schema, incarnation: 'i', actor: testActor(name) })
 
-function filled(): { readonly doc: Doc; readonly readers: Readers<typeof schema.fields> } {
+function filled(): { readonly doc: Doc; readonly source: Readable<Root> } {
   const doc = newDoc('a')
   const cards = KEYS.map((name) => ({ name }))
   const content = { name: 'f', cards, byKey: { a: { name: 'a' }, b: { name: 'b' } } }
@@ -61,11 +61,8 @@ function filled(): { readonly doc: Doc; readonly readers: Readers<typeof schema.
     }
     root.pages.create(content, { id: 'c', parent: 'b' })
   })
-  const readers = new Readers<typeof schema.fields>({
-    root: doc.root,
-    subscribe: (listener) => doc.subscribe(({ patches }) => listener({ origin: 'local', patches })),
-  })
-  return { doc, readers }
+  const source: Readable<Root> = { root: doc.root as Root, subscribe: (listener) => doc.subscribe(listener) }
+  return { doc, source }
 }
 
 /** Ways to each list of cards. */
@@ -170,7 +167,7 @@ it('listeners have what running every selector after every change gives', async 
   const step = fc.tuple(fc.constantFrom('here', 'here', 'there', 'merge'), fc.array(edit, { maxLength: 3 }))
   await fc.assert(
     fc.property(fc.array(step, { minLength: 8, maxLength: 20 }), (steps) => {
-      const { doc, readers } = filled()
+      const { doc, source } = filled()
       const other = newDoc('b')
       other.apply(doc.snapshot())
       const selectors = selectorsOf(doc)
@@ -180,11 +177,11 @@ it('listeners have what running every selector after every change gives', async 
       ]
       const heard = all()
       for (const [i, selector] of selectors.entries()) {
-        selectWith(readers, selector, (value) => heard.splice(i, 1, dataOf(value)))
+        selectWith(source, selector, (value) => heard.splice(i, 1, dataOf(value)))
       }
       for (const [i, path] of paths.entries()) {
         selectPath(
-          readers,
+          source,
           () => doc,
           path,
           (value) => heard.splice(selectors.length + i, 1, dataOf(value)),
@@ -213,11 +210,11 @@ it.each<[string, (root: Root, key: string) => Named]>([
   ['a list in a map', ({ lanes }, key) => lanes.get('a')?.get(KEYS.indexOf(key))],
   ['a list in a record of a map', ({ boards }, key) => boards.get('a')?.cards.get(KEYS.indexOf(key))],
 ])('in %s, only the selector of the edited record runs', (_, find) => {
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   const runs: string[] = []
   for (const key of ['a', 'b']) {
     selectWith(
-      readers,
+      source,
       (root) => runs.push(key) && find(root, key),
       () => {},
     )
@@ -227,17 +224,17 @@ it.each<[string, (root: Root, key: string) => Named]>([
 })
 
 it('selectors of ids, and paths to other nodes, are not concerned by the edit of a field', () => {
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   let runs = 0
   const ids = ({ cards, pages, boards }: Root): unknown => {
     runs += 1
     return [cards.map(({ id }) => id), cards.length, pages.children().map(({ id }) => id), boards.keys()]
   }
-  selectWith(readers, ids, () => {})
+  selectWith(source, ids, () => {})
   const heard: string[] = []
   for (const key of KEYS)
     selectPath(
-      readers,
+      source,
       () => doc,
       ['pages', key, 'name'],
       () => heard.push(key),
@@ -249,11 +246,11 @@ it('selectors of ids, and paths to other nodes, are not concerned by the edit of
 })
 
 it('a selector gets the records themselves, and returns the collections themselves', () => {
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   const board = doc.root.boards.get('a')
   const heard: unknown[][] = []
   selectWith(
-    readers,
+    source,
     ({ boards }) => [boards.get('a') === board, boards.get('a')?.cards],
     (value) => heard.push(value),
   )
@@ -262,11 +259,11 @@ it('a selector gets the records themselves, and returns the collections themselv
 })
 
 it('a selector that reads thousands of records hears of each', () => {
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   doc.change(({ cards }) => cards.push(...Array.from({ length: 2000 }, () => ({ name: 'x' }))))
   const counts: number[] = []
   selectWith(
-    readers,
+    source,
     ({ cards }) => cards.filter(({ name }) => name.value === 'done').length,
     (count) => counts.push(count),
   )
@@ -275,11 +272,11 @@ it('a selector that reads thousands of records hears of each', () => {
 })
 
 it('a selector of deleted nodes hears of changes that have no patch in the tree', () => {
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   const other = newDoc('b')
   const heard: string[] = []
   selectWith(
-    readers,
+    source,
     ({ pages }) => pages.deleted().map(({ id }) => id),
     (ids) => heard.push(ids.toSorted().join('')),
   )
@@ -292,11 +289,11 @@ it('a selector of deleted nodes hears of changes that have no patch in the tree'
 })
 
 it('a path follows the record of a list by its id', () => {
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   const id = doc.root.cards.idAt(1)
   const heard: unknown[] = []
   selectPath(
-    readers,
+    source,
     () => doc,
     ['cards', id, 'name'],
     (name) => heard.push(name),
@@ -309,7 +306,7 @@ it('a path follows the record of a list by its id', () => {
 
 it('a path does not lead into the hidden rest of a record that was deleted in format 1', () => {
   keepFormat1()
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   doc.change(({ strict }) => strict.set('s', { name: 'one', size: 1 }))
   const other = newDoc('b')
   other.apply(doc.snapshot())
@@ -319,7 +316,7 @@ it('a path does not lead into the hidden rest of a record that was deleted in fo
     ['strict', 's', 'size'],
   ])
     selectPath(
-      readers,
+      source,
       () => doc,
       path,
       (value) => seen.push(value),
@@ -330,10 +327,10 @@ it('a path does not lead into the hidden rest of a record that was deleted in fo
 })
 
 it.each(['b', 1])('a path selects the children of node %s', (node) => {
-  const { doc, readers } = filled()
+  const { doc, source } = filled()
   const seen: unknown[] = []
   selectPath(
-    readers,
+    source,
     () => doc,
     ['pages', node, 'children'],
     (children) => seen.push(children),

@@ -1,6 +1,8 @@
 /** What `select` notices: values by what they contain, live fields and elements by their data. */
+
 import {
   defineSchema,
+  type FieldSpecs,
   graph,
   json,
   list,
@@ -14,10 +16,10 @@ import {
   text,
   tree,
 } from '@joinery/core'
+import { type Readable, SelectorReader } from '@joinery/core/internal'
 import { testActor } from '@joinery/testing'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { type Readable, Reader, Readers } from '../src/binding/readers.ts'
 import { selectWith } from '../src/binding/select.ts'
 
 const schema = defineSchema({
@@ -29,11 +31,9 @@ const schema = defineSchema({
 
 type Root = RootFields<(typeof schema)['fields']>
 
-const readable = (doc: SchemaDoc<(typeof schema)['fields']>): Readable<(typeof schema)['fields']> => ({
-  get root() {
-    return doc.root
-  },
-  subscribe: (listener) => doc.subscribe(({ patches }) => listener({ origin: 'local', patches })),
+const readable = <S extends FieldSpecs>(doc: SchemaDoc<S>): Readable<RootFields<S>> => ({
+  root: doc.root as RootFields<S>,
+  subscribe: (listener) => doc.subscribe(listener),
 })
 
 /** Calls `edit` with the fields, and answers what the listener of a selector is called with. */
@@ -41,7 +41,7 @@ function heard(selector: (root: Root) => unknown, edit: (root: Root) => void): u
   const doc = new SchemaDoc({ schema, incarnation: 'i', actor: testActor('a') })
   doc.change(({ cards }) => cards.push({ name: 'a' }, { name: 'b' }))
   const calls: unknown[] = []
-  selectWith(new Readers(readable(doc)), selector, (value) => calls.push(value))
+  selectWith(readable(doc), selector, (value) => calls.push(value))
   doc.change(edit)
   return calls
 }
@@ -126,7 +126,7 @@ it('hears of every change of what was read, whatever else changes at the same ti
       const data = (value: unknown): string => JSON.stringify([value, idsOf(value)])
       let last = data(read(doc.root))
       let calls = 0
-      selectWith(new Readers(readable(doc)), read, (value) => {
+      selectWith(readable(doc), read, (value) => {
         calls += 1
         last = data(value)
       })
@@ -153,12 +153,8 @@ function heardOfElement<E>(element: Spec<E>, edit: (element: E) => void): unknow
   const first = (): E => doc.root.items.get(0) as E
   doc.change(({ items }) => [items.create(), items.create()])
   const calls: unknown[] = []
-  const readers = new Readers<(typeof lists)['fields']>({
-    root: doc.root,
-    subscribe: (listener) => doc.subscribe(({ patches }) => listener({ origin: 'local', patches })),
-  })
   selectWith(
-    readers,
+    readable(doc),
     ({ items }) => JSON.stringify(items.get(0)),
     (value) => calls.push(value),
   )
@@ -185,7 +181,7 @@ it('hears of a record that was kept from outside the selector', () => {
   const card = doc.root.cards.get(0)
   const names: unknown[] = []
   selectWith(
-    new Readers(readable(doc)),
+    readable(doc),
     () => card?.name.value,
     (value) => names.push(value),
   )
@@ -195,7 +191,7 @@ it('hears of a record that was kept from outside the selector', () => {
 
 it('a selector that has thrown runs again when something changes that it had read', () => {
   const doc = new SchemaDoc({ schema, incarnation: 'i', actor: testActor('a') })
-  const reader = new Reader(new Readers(readable(doc)), ({ title, notes }) => {
+  const reader = new SelectorReader(readable(doc), ({ title, notes }) => {
     if (title.value === 'notes' && notes.length === 0) throw new RangeError('no notes')
     return title.value === 'notes' ? notes.toString() : ''
   })
@@ -214,15 +210,38 @@ it('a selector runs again only if the record changes that it has read, or the li
   const doc = new SchemaDoc({ schema, incarnation: 'i', actor: testActor('a') })
   doc.change(({ cards }) => cards.push({ name: 'a' }, { name: 'b' }))
   const runs = [0, 0]
-  const readers = new Readers(readable(doc))
+  const source = readable(doc)
   const ids = [...doc.root.cards].map(({ id }) => id)
   const run = (i: number) => (root: Root) => {
     runs[i] = (runs[i] ?? 0) + 1
     return root.cards.byId(ids[i] ?? '')?.name.value
   }
-  for (const i of [0, 1]) selectWith(readers, run(i), () => {})
+  for (const i of [0, 1]) selectWith(source, run(i), () => {})
   doc.change(({ cards }) => cards.get(0)?.name.set('x'))
   expect(runs).toEqual([2, 1])
   doc.change(({ cards }) => cards.delete(0))
   expect(runs).toEqual([3, 2])
+})
+
+it('a selector runs with each change until the document has a list, and then only for what it has read', () => {
+  const [doc, other] = ['a', 'b'].map(
+    (name) => new SchemaDoc({ schema, incarnation: 'i', actor: testActor(name) }),
+  ) as [SchemaDoc<typeof schema.fields>, SchemaDoc<typeof schema.fields>]
+  const calls: string[] = []
+  let runs = 0
+  const read = ({ notes }: Root): string => {
+    runs += 1
+    return notes.toString()
+  }
+  const stop = selectWith(readable(doc), read, (value) => calls.push(value))
+  doc.change(({ notes }) => notes.insert(0, 'x'))
+  doc.change(({ title }) => title.set('one'))
+  expect([runs, calls]).toEqual([3, ['x']])
+  doc.apply(other.change(({ cards }) => cards.push({ name: 'a' })) as Uint8Array)
+  doc.change(({ title }) => title.set('two'))
+  doc.change(({ notes }) => notes.insert(1, 'y'))
+  expect([runs, calls]).toEqual([5, ['x', 'xy']])
+  stop()
+  doc.change(({ notes }) => notes.insert(2, 'z'))
+  expect(runs).toBe(5)
 })

@@ -13,12 +13,28 @@ export interface Budget {
   readonly exceeded: string
 }
 
-let current: Budget | undefined
+type Charge = (nodes: number, bytes: number) => void
+
+let current: Charge | undefined
 
 /** Charges the synchronous work of `run` to a budget, or to none. */
 export function withBudget<R>(budget: Budget | undefined, run: () => R): R {
+  return charging(budget && chargeTo(budget), run)
+}
+
+export const withoutBudget = <R>(run: () => R): R => charging(undefined, run)
+
+function chargeTo(budget: Budget): Charge {
+  return (nodes, bytes) => {
+    budget.nodes -= nodes
+    budget.bytes -= bytes
+    if (budget.nodes < 0 || budget.bytes < 0) refuse('CORE_LIMIT_EXCEEDED', budget.exceeded)
+  }
+}
+
+function charging<R>(charge: Charge | undefined, run: () => R): R {
   const outer = current
-  current = budget
+  current = charge
   try {
     return run()
   } finally {
@@ -28,10 +44,7 @@ export function withBudget<R>(budget: Budget | undefined, run: () => R): R {
 
 /** Throws `CORE_LIMIT_EXCEEDED` once the budget is used up. */
 export function spend(nodes: number, bytes = 0): void {
-  if (current === undefined) return
-  current.nodes -= nodes
-  current.bytes -= bytes
-  if (current.nodes < 0 || current.bytes < 0) refuse('CORE_LIMIT_EXCEEDED', current.exceeded)
+  current?.(nodes, bytes)
 }
 
 /** The cost of a plain object or array, and of a scalar. */

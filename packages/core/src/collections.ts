@@ -10,11 +10,13 @@ import type { Collections } from './kernel/container.ts'
 import { sourceOf } from './kernel/derived.ts'
 import { readConversions } from './kernel/lists/originals.ts'
 import { markOthers } from './kernel/shared-edit-marks.ts'
-import { type Tracking, tracking } from './reads/tracking.ts'
+import { requireResettable } from './kernel/spec.ts'
+import { SelectorReader, type Tracking } from './reads/readers.ts'
 import { stepsIn } from './repeat/steps.ts'
+import { isResettable } from './types/tag-numbers.ts'
 
 /** @internal */
-export const collections: Collections & { readonly tracking: Tracking } = {
+export const collections: Collections & Tracking = {
   beginUndo,
   renewSteps,
   isLocked: isInDeletedNode,
@@ -23,5 +25,6 @@ export const collections: Collections & { readonly tracking: Tracking } = {
   readConversions,
   sourceOf,
   stepsIn,
-  tracking,
+  SelectorReader,
+  requireResettable: (tag) => requireResettable({ resettable: isResettable(tag) }),
 }

@@ -109,7 +109,7 @@ export { listName, watchCopies } from './migrations/forwarding/watch.ts'
 export type { KnownField } from './mistakes.ts'
 export { isPlain } from './reads/is-plain.ts'
 export { lastWriterOf } from './reads/last-writer.ts'
-export { type Tracking, tracking, trackingOf } from './reads/tracking.ts'
+export { type Readable, type Selection, SelectorReader, trackedReader } from './reads/readers.ts'
 export {
   hasCopy,
   markReinstated,

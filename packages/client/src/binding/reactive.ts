@@ -1,6 +1,7 @@
 /** The implementation of the Vue and Svelte bindings. Arguments and results are getters. */
+
 import type { FieldSpecs, JsonValue, RootFields, Schema } from '@joinery/core'
-import { isPlain } from '@joinery/core/internal'
+import { isPlain, SelectorReader } from '@joinery/core/internal'
 import type { Client, ClientStatus } from '../client/types.ts'
 import type { Presence, PresencePeer } from '../document/presence-types.ts'
 import type { DocStatus, OpenDoc, OpenOptions, Undo, UndoGestures } from '../document/types.ts'
@@ -11,9 +12,8 @@ import { heldList, NOTHING, type ShownList } from './held-list.ts'
 import { INERT_CLIENT_STATUS, inertDoc } from './inert.ts'
 import { never } from './no-ops.ts'
 import { type Getter, observe, type Reactivity, type Source } from './reactivity.ts'
-import { Reader } from './readers.ts'
 import { shownIn } from './select.ts'
-import { readersOf, type Selected } from './selected.ts'
+import { readableOf, type Selected } from './selected.ts'
 import { share } from './share.ts'
 
 /** A client, or a function that creates it. The function is called once, and never during server rendering. */
@@ -101,7 +101,7 @@ export function reactiveValue<S extends FieldSpecs, T>(
     return last
   }
   // Create a new reader each time, so that the selector runs and the framework tracks the props and state it reads.
-  const selected = observe(reactivity, () => new Reader(readersOf(doc()), select))
+  const selected = observe(reactivity, () => new SelectorReader(readableOf(doc()), select))
   return () => selected().value
 }
 

@@ -1,29 +1,56 @@
 /** Subscriptions to part of a document, by path or by selector function. */
-import type { FieldSpecs, JsonValue, OrMap, Path, Rga, RootFields } from '@joinery/core'
-import { type BareDoc, isPlain } from '@joinery/core/internal'
-import { Reader, type Readers } from './readers.ts'
+import type { FieldSpecs, JsonValue, OrMap, Path, Rga } from '@joinery/core'
+import { type BareDoc, isPlain, type Readable, type Selection, trackedReader } from '@joinery/core/internal'
+
+/**
+ * Runs a selector now, and again after each change that may concern it.
+ * @param start gets the first result, and returns the listener for the later ones.
+ */
+function follow<R extends object, T>(
+  source: Readable<R>,
+  selector: Selection<R, T>,
+  start: (first: T) => (result: T) => void,
+): () => void {
+  let reader = trackedReader(source, selector)
+  const read = () => (reader ? reader.read() : typeof selector === 'function' && selector(source.root)) as T
+  let listener: ((result: T) => void) | undefined = start(read())
+  let stop = (reader ?? source).subscribe(update)
+  function update(): void {
+    if (!listener) return
+    if (!reader) {
+      // The change may have brought the first list, map or tree.
+      reader = trackedReader(source, selector)
+      if (reader) {
+        stop()
+        stop = reader.subscribe(update)
+      }
+    }
+    listener(read())
+  }
+  return () => {
+    listener = undefined
+    stop()
+  }
+}
 
 /** Calls `listener` with the value at `path` whenever it changes. */
 export function selectPath<S extends FieldSpecs>(
-  readers: Readers<S>,
+  source: Readable<object>,
   doc: () => BareDoc<S, JsonValue>,
   path: Path,
   listener: (value: JsonValue | undefined) => void,
 ): () => void {
-  const indexed = (): Path => withIndices(doc(), path)
-  // A `Reader` cannot track element ids, so watch the whole list instead.
+  const read = (): JsonValue | undefined => valueAt(doc(), withIndices(doc(), path))
+  // Element ids cannot be tracked, so watch the whole list instead.
   const firstId = path.findIndex(isElementId)
-  const reader = new Reader(readers, firstId < 0 ? path : path.slice(0, firstId))
-  // Compare serialized values, because the listener may mutate the one it receives.
-  let last = JSON.stringify(valueAt(doc(), indexed()))
-  reader.read()
-  return reader.subscribe(() => {
-    // Refresh the dependencies, since the path may now lead to another element.
-    reader.read()
-    const value = valueAt(doc(), indexed())
-    const before = last
-    last = JSON.stringify(value)
-    if (last !== before) listener(value)
+  return follow(source, firstId < 0 ? path : path.slice(0, firstId), () => {
+    // Compare serialized values, because the listener may mutate the one it receives.
+    let last = JSON.stringify(read())
+    return () => {
+      const [value, before] = [read(), last]
+      last = JSON.stringify(value)
+      if (last !== before) listener(value)
+    }
   })
 }
 
@@ -39,21 +66,20 @@ function withIndices(doc: Pick<BareDoc, 'find'>, path: Path): Path {
 }
 
 /** Calls `listener` with the result of `selector` whenever it changes, compared by value. */
-export function selectWith<S extends FieldSpecs, T>(
-  readers: Readers<S>,
-  selector: (root: RootFields<S>) => T,
+export function selectWith<R extends object, T>(
+  source: Readable<R>,
+  selector: (root: R) => T,
   listener: (value: T) => void,
 ): () => void {
-  const reader = new Reader(readers, selector)
-  let last = reader.read()
-  let shown = shownIn(last)
-  return reader.subscribe(() => {
-    const value = reader.read()
-    const showing = shownIn(value)
-    if (isEqual(value, last) && isEqual(showing, shown)) return
-    last = value
-    shown = showing
-    listener(value)
+  return follow(source, selector, (first) => {
+    let [last, shown] = [first, shownIn(first)]
+    return (value) => {
+      const showing = shownIn(value)
+      if (isEqual(value, last) && isEqual(showing, shown)) return
+      last = value
+      shown = showing
+      listener(value)
+    }
   })
 }
 

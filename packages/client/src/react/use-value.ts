@@ -1,9 +1,10 @@
 /** A hook that selects data from a document and re-renders only when that data changes. */
+
 import type { FieldSpecs, JsonValue, RootFields } from '@joinery/core'
+import { SelectorReader } from '@joinery/core/internal'
 import { useEffect, useMemo, useRef, useSyncExternalStore } from 'react'
-import { Reader } from '../binding/readers.ts'
 import { shownIn } from '../binding/select.ts'
-import { readersOf, type Selected } from '../binding/selected.ts'
+import { readableOf, type Selected } from '../binding/selected.ts'
 import { share } from '../binding/share.ts'
 import type { LiveDoc } from '../document/types.ts'
 
@@ -22,7 +23,7 @@ export function useValue<S extends FieldSpecs, T>(doc: LiveDoc<S, JsonValue>, se
       const value = selector(root)
       return { value, shown: shownIn(value) }
     }
-    return new Reader(readersOf(doc), select, (before, now) => share(before ?? last.current, now))
+    return new SelectorReader(readableOf(doc), select, (before, now) => share(before ?? last.current, now))
   }, [doc, selector])
   const selected = useSyncExternalStore(subscribe, read, read)
   useEffect(() => {

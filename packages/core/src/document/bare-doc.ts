@@ -7,7 +7,7 @@
  *
  * `change` and `apply` take time proportional to the data changed; `snapshot` and `load` are O(document).
  */
-import { withBudget } from '../budget.ts'
+import { withoutBudget } from '../budget.ts'
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import { isReservedActor, isSeedActor } from '../causality/reserved-actors.ts'
@@ -143,7 +143,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     } catch (error) {
       // A rollback rebuilds the whole document. It must complete even if the error was an exhausted budget.
       if (site.touched || site.last >= site.first)
-        withBudget(undefined, () => this.#replica.rollBack(this.#replica.history.log.count))
+        withoutBudget(() => this.#replica.rollBack(this.#replica.history.log.count))
       else this.#endEmpty(writer, format)
       throw error
     } finally {

@@ -98,7 +98,7 @@ export function typesIn(schema: Spec | undefined): TypeTable {
   }
   if (schema !== undefined) learn(schema)
   return (tag, place) => {
-    if (place.removable) requireResettable({ resettable: tags.isResettable(tag) })
+    if (place.removable) place.site.collections?.requireResettable(tag)
     return known.get(tag)?.create(place)
   }
 }

@@ -91,6 +91,8 @@ export interface Collections {
   isLocked(container: Container): boolean
   /** Notes that undo has restored another user's element. */
   markOthers(list: Container, element: number): void
+  /** Throws unless a type may be nested under a removable key. */
+  requireResettable(tag: number): void
   /** Called after the reset of a list or text. */
   purgeHidden(list: Container): void
   /** Reads the values that a change has converted into a list or text. */

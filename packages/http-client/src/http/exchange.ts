@@ -19,11 +19,14 @@ export interface TransportOptions {
   readonly limits: Pick<ClientLimits, 'requestTimeoutMs' | 'answerBytesMax'>
 }
 
-export interface WireRequest {
+export interface PlainRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
   /** The path relative to `/v1`, including the query string. */
   readonly path: string
   readonly body?: string
+}
+
+export interface WireRequest extends PlainRequest {
   readonly idempotencyKey?: string
   /** The version that the client has. The server may respond with the changes since then instead of the value. */
   readonly changesFrom?: number | undefined
@@ -33,18 +36,29 @@ export interface WireRequest {
 
 export type JsonObject = { readonly [key: string]: JsonValue | undefined }
 
+const ACCEPT = 'application/json;ids=runs'
+
+/** Returns the headers for the options of a request. `Accept` parameters need no CORS permission. */
+export function optionHeaders(
+  { idempotencyKey, changesFrom, holdsFrom }: WireRequest,
+  host: Host,
+): Record<string, string> {
+  const changes = changesFrom === undefined ? '' : `;changes=${changesFrom}`
+  const queue = holdsFrom === undefined ? '' : `;hold=${holdsFrom};now=${Math.floor(host.nowMs())}`
+  return {
+    Accept: ACCEPT + changes + queue,
+    ...(idempotencyKey !== undefined && { 'Idempotency-Key': headerOf(idempotencyKey) }),
+  }
+}
+
 export async function exchange(
   { url, fetch, ...caller }: Omit<TransportOptions, 'limits'>,
-  { method, path, body, idempotencyKey, changesFrom, holdsFrom }: WireRequest,
+  { method, path, body }: PlainRequest,
   signal: AbortSignal,
+  further?: Readonly<Record<string, string>>,
 ): Promise<{ readonly answer: FetchAnswer; readonly text: string }> {
-  // Send options as `Accept` parameters, which need no CORS permission.
-  const changes = changesFrom === undefined ? '' : `;changes=${changesFrom}`
-  const queue = holdsFrom === undefined ? '' : `;hold=${holdsFrom};now=${Math.floor(caller.host.nowMs())}`
-  const headers = callerHeaders(caller)
-  headers.Accept = `application/json;ids=runs${changes}${queue}`
+  const headers: Record<string, string> = { ...callerHeaders(caller), Accept: ACCEPT, ...further }
   if (body !== undefined) headers['Content-Type'] = 'application/json'
-  if (idempotencyKey !== undefined) headers['Idempotency-Key'] = headerOf(idempotencyKey)
   const answer = await fetchWithinOrigin(fetch, `${url.replace(/\/+$/, '')}/v1${path}`, {
     method,
     headers,

@@ -1,6 +1,13 @@
 /** Sends one request, without a queue. */
 import { ClientError } from '../errors.ts'
-import { accept, exchange, type JsonObject, type TransportOptions, type WireRequest, withDeadline } from './exchange.ts'
+import {
+  accept,
+  exchange,
+  type JsonObject,
+  type PlainRequest,
+  type TransportOptions,
+  withDeadline,
+} from './exchange.ts'
 import { refusedError } from './failure.ts'
 
 /** A history page can contain the full content of a change, so allow for the maximum change size. */
@@ -11,7 +18,7 @@ export interface DocumentRequestOptions extends Omit<TransportOptions, 'limits'>
 }
 
 /** Sends a request once. Throws `CLIENT_OFFLINE`, `CLIENT_BAD_ANSWER` or `CLIENT_REFUSED`. */
-export async function send(request: WireRequest, options: DocumentRequestOptions): Promise<JsonObject> {
+export async function send(request: PlainRequest, options: DocumentRequestOptions): Promise<JsonObject> {
   try {
     const { answer, text } = await withDeadline(options, (signal) => exchange(options, request, signal))
     return accept(answer, text, answerBytesMax)

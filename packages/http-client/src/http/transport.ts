@@ -2,7 +2,15 @@
 import { parseRetryAfter } from '@joinery/sync/internal/retry-after'
 import { ClientError } from '../errors.ts'
 import type { FetchAnswer } from '../host.ts'
-import { accept, exchange, type JsonObject, type TransportOptions, unreachable, type WireRequest } from './exchange.ts'
+import {
+  accept,
+  exchange,
+  type JsonObject,
+  optionHeaders,
+  type TransportOptions,
+  unreachable,
+  type WireRequest,
+} from './exchange.ts'
 import { Refusal, Unavailable } from './failure.ts'
 
 export type { JsonObject, WireRequest }
@@ -24,7 +32,7 @@ export function createTransport(options: TransportOptions): Transport {
       running.add(abort)
       const cancel = options.host.setTimer(options.limits.requestTimeoutMs, () => abort.abort())
       try {
-        const { answer, text } = await exchange(options, request, abort.signal)
+        const { answer, text } = await exchange(options, request, abort.signal, optionHeaders(request, options.host))
         return acceptOrClassify(options, answer, text)
       } catch (error) {
         if (error instanceof Unavailable || error instanceof Refusal) throw error

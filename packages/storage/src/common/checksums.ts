@@ -12,15 +12,13 @@ export type Unchecked<T> = T & { readonly checksum?: number | undefined }
 const OFFSET_BASIS = 0x811c9dc5
 const PRIME = 0x01000193
 
-/** Lone surrogates are hashed as U+FFFD, because stores that keep text as UTF-8 make the same replacement. */
-const LONE_SURROGATE = /\p{Surrogate}/gu
-
 /** 32-bit FNV-1a with one step per byte or UTF-16 unit. Detects any change to a single byte or unit. */
 export function checksum(numbers: readonly number[], texts: readonly string[], bytes?: Uint8Array): number {
   let hash = OFFSET_BASIS
   for (const number of numbers) hash = Math.imul(Math.imul(hash ^ number, PRIME) ^ (number / 2 ** 32), PRIME)
   for (const each of texts) {
-    const text = each.replace(LONE_SURROGATE, '\ufffd')
+    // Stores that keep text as UTF-8 replace lone surrogates in the same way.
+    const text = each.toWellFormed()
     hash = Math.imul(hash ^ text.length, PRIME)
     for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), PRIME)
   }

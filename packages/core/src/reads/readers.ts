@@ -1,40 +1,42 @@
 /** Tracks the data that each selector reads, so that a change re-runs only the affected selectors. */
-import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
-import { type Tracking, trackingOf } from '@joinery/core/internal'
-import { callSafely } from '../common/listeners.ts'
-import type { LiveDocEvent } from '../local/types.ts'
+import * as $ from '../kernel/members.ts'
+import type { Patch, Path } from '../kernel/patch.ts'
+import { changedKeys } from './keys.ts'
+import { recordOf } from './records.ts'
+import { trackReads } from './track.ts'
 
 /** The subset of the document API that dependency tracking needs. */
-export interface Readable<S extends FieldSpecs> {
-  readonly root: Fields<S>
-  subscribe(listener: (event: LiveDocEvent) => void): () => void
+export interface Readable<R extends object> {
+  readonly root: R
+  subscribe(listener: (event: { readonly origin: string; readonly patches: readonly Patch[] }) => void): () => void
 }
 
-export class Readers<S extends FieldSpecs> {
-  declare readonly doc: Readable<S>
+/** A function that reads from a root, or a path. */
+export type Selection<R, T> = Path | ((root: R) => T)
+
+/** The index of the selectors of one document. */
+class Readers {
   /** Incremented on each document event. */
   version = 0
   readonly #listeners = new Map<string, Set<() => void>>()
-  readonly #tracking: Tracking | undefined
 
-  /** @param tracking by default, reads are tracked once the document has a list, a map or a tree. */
-  constructor(doc: Readable<S>, tracking?: Tracking) {
-    this.doc = doc
-    this.#tracking = tracking
+  constructor(doc: Readable<object>) {
     doc.subscribe(({ origin, patches }) => {
       this.version += 1
       if (this.#listeners.size === 0) return
       const concerned = new Set<() => void>()
-      const changed = origin === 'reset' ? undefined : this.tracking?.changedKeys(doc.root, patches)
-      for (const key of changed ?? this.#listeners.keys()) {
+      for (const key of origin === 'reset' ? this.#listeners.keys() : changedKeys(doc.root, patches)) {
         for (const listener of this.#listeners.get(key) ?? []) concerned.add(listener)
       }
-      for (const listener of concerned) callSafely(listener)
+      for (const listener of concerned) {
+        try {
+          listener()
+        } catch (error) {
+          // The other listeners must still be called.
+          void Promise.reject(error)
+        }
+      }
     })
-  }
-
-  get tracking(): Tracking | undefined {
-    return this.#tracking ?? trackingOf(this.doc.root)
   }
 
   /** Unsubscribes a listener from the keys in `before` and subscribes it to the keys in `now`. */
@@ -52,18 +54,15 @@ export class Readers<S extends FieldSpecs> {
   }
 }
 
-/** Depends on the key of the root, which every change invalidates. */
-const runUntracked: Tracking['trackReads'] = (root, selector, keys) => {
-  keys.add('')
-  return (typeof selector === 'function' && selector(root)) as never
-}
+const indexes = /* @__PURE__ */ new WeakMap<object, Readers>()
 
 const NO_KEYS: ReadonlySet<string> = new Set()
 
 /** Caches a selector's result, and recomputes it only if its dependencies may have changed. */
-export class Reader<S extends FieldSpecs, T> {
-  readonly #readers: Readers<S>
-  readonly #selector: Path | ((root: RootFields<S>) => T)
+export class SelectorReader<R extends object, T> {
+  readonly #doc: Readable<R>
+  readonly #readers: Readers
+  readonly #selector: Selection<R, T>
   readonly #share: (before: T | undefined, now: T) => T
   #value: T | undefined
   #keys = NO_KEYS
@@ -73,23 +72,24 @@ export class Reader<S extends FieldSpecs, T> {
 
   /** @param share combines the previous and the new result, for structural sharing. */
   constructor(
-    readers: Readers<S>,
-    selector: Path | ((root: RootFields<S>) => T),
+    doc: Readable<R>,
+    selector: Selection<R, T>,
     share: (before: T | undefined, now: T) => T = (_, now) => now,
   ) {
-    this.#readers = readers
+    this.#doc = doc
+    this.#readers = indexes.get(doc) ?? new Readers(doc)
+    indexes.set(doc, this.#readers)
     this.#selector = selector
     this.#share = share
   }
 
   readonly read = (): T => {
-    const { version, doc, tracking } = this.#readers
+    const { version } = this.#readers
     // Without a listener there are no invalidations, so recompute after any change.
     if (this.#at === undefined || (this.#listener === undefined && this.#at !== version)) {
       const keys = new Set<string>()
       try {
-        const run = tracking?.trackReads ?? runUntracked
-        this.#value = this.#share(this.#value, run(doc.root as RootFields<S>, this.#selector, keys))
+        this.#value = this.#share(this.#value, trackReads(this.#doc.root, this.#selector, keys))
       } finally {
         if (this.#listener !== undefined) this.#readers.move(this.#onChange, this.#keys, keys)
         this.#keys = keys
@@ -114,4 +114,17 @@ export class Reader<S extends FieldSpecs, T> {
       this.#readers.move(this.#onChange, this.#keys, NO_KEYS)
     }
   }
+}
+
+/** Returns undefined unless the document has a list, a map or a tree, with which `SelectorReader` is bundled. */
+export function trackedReader<R extends object, T>(
+  doc: Readable<R>,
+  selector: Selection<R, T>,
+): SelectorReader<R, T> | undefined {
+  const collections = recordOf(doc.root)?.[0][$.place].site.collections as Tracking | undefined
+  return collections && new collections.SelectorReader(doc, selector)
+}
+
+export interface Tracking {
+  readonly SelectorReader: typeof SelectorReader
 }
