@@ -28,14 +28,14 @@ test.runIf(process.env.JOINERY_SOAK)('many more random runs agree with the model
 
 const golden = (number: number) => new URL(`./golden/durable-object-format-${number}.sql`, import.meta.url)
 
-test('format 2 is written as in the golden file', async () => {
-  expect(format, 'a new step of the SQLite schema needs one in durable-object/schema.ts').toBe(5)
+test('format 3 is written as in the golden file', async () => {
+  expect(format, 'a new step of the SQLite schema needs one in durable-object/schema.ts').toBe(7)
   const written = await call<string>('written/writeDump')
-  if (process.env.JOINERY_UPDATE_GOLDEN && !existsSync(golden(2))) writeFileSync(golden(2), written)
-  expect(written).toBe(readFileSync(golden(2), 'utf8'))
+  if (process.env.JOINERY_UPDATE_GOLDEN && !existsSync(golden(3))) writeFileSync(golden(3), written)
+  expect(written).toBe(readFileSync(golden(3), 'utf8'))
 })
 
-test.each([1, 2])('the golden file of format %i is read and appended to', (number) =>
+test.each([1, 2, 3])('the golden file of format %i is read and appended to', (number) =>
   call(`read-${number}/checkDump`, readFileSync(golden(number), 'utf8')),
 )
 

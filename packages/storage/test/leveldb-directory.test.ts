@@ -34,7 +34,7 @@ describe('the directory', () => {
   test('it is created with what is missing above it, for the owner only', async () => {
     const path = join(directory, 'deep', 'er')
     await visit(path, (store) => write(store, 1))
-    expect(readdirSync(path).sort()).toEqual(['fence', databaseName, 'joinery-leveldb-3'])
+    expect(readdirSync(path).sort()).toEqual(['fence', databaseName, 'joinery-leveldb-4'])
     for (const made of [join(directory, 'deep'), path, join(path, databaseName)]) {
       expect(statSync(made).mode & 0o777).toBe(0o700)
     }
@@ -107,8 +107,8 @@ describe('the format', () => {
 
   test('a store of a newer format is refused and left as it is', async () => {
     const { path } = await closedStore()
-    renameSync(join(path, databaseName), join(path, 'joinery-leveldb-4'))
-    await expectRefused(path, 'format 4')
+    renameSync(join(path, databaseName), join(path, 'joinery-leveldb-5'))
+    await expectRefused(path, 'format 5')
   })
 
   test.each([1, 2, 3])('a store written by format %i is read, and is of format 3 from then on', async (format) => {
@@ -118,7 +118,7 @@ describe('the format', () => {
     expect(store.identity.continuous).toBe(false)
     await expectGolden(store)
     await store.close()
-    expect(readdirSync(path)).toContain('joinery-leveldb-3')
+    expect(readdirSync(path)).toContain('joinery-leveldb-4')
   })
 })
 

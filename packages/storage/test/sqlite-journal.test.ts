@@ -97,10 +97,10 @@ function fillableDisk() {
 describe('the files', () => {
   test('earlier releases refuse a killed store, and can open a closed one', async () => {
     const { path, store } = await started()
-    expect(formatOf(killed(path))).toBe(6)
+    expect(formatOf(killed(path))).toBe(8)
     await store.close()
     expect(readdirSync(dirname(path)).sort()).toEqual(['store', 'store.fence'])
-    expect(formatOf(path)).toBe(5)
+    expect(formatOf(path)).toBe(7)
     expect(await changesOf(await reopen(path))).toEqual(firstChanges(5))
   })
 

@@ -57,4 +57,7 @@ CREATE VIEW joinery_heads AS
   FROM (SELECT *, max(version, coalesce((SELECT version + coalesce(young, 1) - 1 FROM log
     WHERE log.document = documents.document ORDER BY version DESC LIMIT 1), 0)) AS newest FROM documents);`
 
-export const migrations: readonly (() => string)[] = [firstFormat, packedLog]
+/** Documents may have format 3 and grants format 2, which earlier releases would misread. No table changes. */
+const laterContent = (): string => 'SELECT 1'
+
+export const migrations: readonly (() => string)[] = [firstFormat, packedLog, laterContent]

@@ -26,8 +26,9 @@ import { decode, record } from './record-codec.ts'
  * 1. Initial format.
  * 2. Records begin with a checksum. Existing format 1 records are not rewritten.
  * 3. Snapshots may be compressed (`common/compression.ts`).
+ * 4. Documents of format 3 and grants of format 2, which earlier releases would misread.
  */
-export const format = 3
+export const format = 4
 
 /** The store's identity and last position. The position is stored because compaction may delete its log entry. */
 export interface StoreRecord extends StoreMark {

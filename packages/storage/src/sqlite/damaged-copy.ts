@@ -16,7 +16,7 @@ import { journalPath, readJournalFile } from './journal/file.ts'
 import { Records } from './journal/records.ts'
 import { CHECKSUMS_FORMAT, newStore } from './open.ts'
 import { type Row, scanRows, scanTable } from './readable-rows.ts'
-import { applicationId, format, journalFormat, migrations } from './schema.ts'
+import { applicationId, format, hasJournal, journalFormat, migrations } from './schema.ts'
 
 const PAGE_COUNT_OFFSET = 28
 
@@ -32,7 +32,7 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
       const [from, to] = [nodeDriver.open(damaged), nodeDriver.open(rebuilt)]
       try {
         mark = rebuild(from, to)
-        if (formatOf(from) === journalFormat) {
+        if (hasJournal(formatOf(from))) {
           if (existsSync(journalPath(rebuilt))) mark = markWithJournal(rebuilt, mark)
           else to.exec(`PRAGMA user_version = ${format}`)
         }

@@ -16,7 +16,7 @@ import { type AttachedJournal, recoverJournal, startJournal } from './journal/li
 import type { SqliteLimits } from './limits.ts'
 import type { LogFile } from './log-file.ts'
 import { releaseDatabase, releaseLeftOver } from './release.ts'
-import { applicationId, format, journalFormat, migrations } from './schema.ts'
+import { applicationId, format, hasJournal, journalFormat, migrations } from './schema.ts'
 import { prepareStatements, type Statements } from './statements.ts'
 import { establishIdentity, readStoreRow } from './store-row.ts'
 
@@ -189,7 +189,7 @@ function upgrade(database: SqliteDatabase, version: number, addsChecksums: boole
 function bringUpToDate(database: SqliteDatabase, version: number, afterwards: string): void {
   database.exec(`BEGIN;
     PRAGMA application_id = ${applicationId};
-    PRAGMA user_version = ${format};
+    PRAGMA user_version = ${hasJournal(version) ? journalFormat : format};
     ${migrations.slice(version).join('')}
     ${afterwards}
     COMMIT;`)

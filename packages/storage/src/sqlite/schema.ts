@@ -114,6 +114,10 @@ CREATE INDEX host_values_names ON host_values (name);
 ALTER TABLE snapshots ADD COLUMN plain_length INTEGER;
 CREATE INDEX snapshots_plain ON snapshots (document, plain_length) WHERE plain_length IS NOT NULL;
 `,
+  // 6. Format 5 beside a journal.
+  '',
+  // 7. Documents of format 3 and grants of format 2, which earlier releases would misread.
+  '',
 ]
 
 /** "JNRY" in the file header distinguishes a store from other SQLite databases. */
@@ -122,5 +126,7 @@ export const applicationId = 0x4a4e5259
 /** Version of the schema, in `user_version`. */
 export const format: number = migrations.length
 
-/** The tables of format 5, beside a journal that may hold later writes (`journal/`). The next schema must skip it. */
-export const journalFormat = 6
+/** Format 7 beside a journal that may hold later writes (`journal/`). The next schema must skip this number. */
+export const journalFormat = 8
+
+export const hasJournal = (version: number): boolean => version === 6 || version === journalFormat

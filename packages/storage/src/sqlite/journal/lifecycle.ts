@@ -1,6 +1,6 @@
 /**
  * Starts, recovers and ends a journal. The database has `journalFormat` for as long as the journal may hold writes that
- * it lacks. A copy without the journal is thus known to be incomplete, and releases without journals refuse it.
+ * it lacks. A copy without the journal is thus known to be incomplete.
  */
 import { existsSync, rmSync, statSync } from 'node:fs'
 import { isCaughtUp } from '../../common/fence.ts'
