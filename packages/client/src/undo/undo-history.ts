@@ -120,7 +120,7 @@ export class UndoHistory {
     })
     const doc = this.#document.replica.doc
     this.#isResumed = true
-    if (kept?.life === doc.incarnation) {
+    if (kept) {
       this.#manager = this.#open(doc, kept.steps)
       this.#of = doc
       this.#level = kept.level
@@ -157,11 +157,14 @@ export class UndoHistory {
     return shelf && (contentCipherOf(context, id)?.shelf(shelf) ?? shelf)
   }
 
-  /** Reads the saved steps. Rejects if they are unreadable. */
+  /** Reads the saved steps, if they belong to the document. Rejects if they are unreadable. */
   async #read(): Promise<KeptSteps | undefined> {
     const shelf = await this.#shelf()
     const text = await shelf?.read(this.#name)
-    return text === undefined ? undefined : (JSON.parse(text) as KeptSteps)
+    if (text === undefined) return undefined
+    const kept = JSON.parse(text) as KeptSteps
+    const { doc } = this.#document.replica
+    return kept.life === doc.incarnation || hasChangesOf(doc, kept.steps) ? kept : undefined
   }
 
   /** Prevents the steps from carrying over to the next user's copy of the document. */
@@ -223,11 +226,18 @@ function goesOn(before: Undoable, next: Undoable, gone: readonly LocalChange[]):
 }
 
 type KeptStep = readonly [timeMicros: number, effects: JsonValue, dots?: readonly [ActorId, number, number]]
+type StepLists = Readonly<Record<'done' | 'undone', readonly KeptStep[]>>
+
+/** Edits that were made offline keep their dots when another replica moves them into the server's incarnation. */
+function hasChangesOf(doc: Undoable, steps: JsonValue): boolean {
+  const { done, undone } = steps as unknown as StepLists
+  return [...done, ...undone].every(([, , dots]) => dots && doc.known(dots[0]) >= dots[2])
+}
 
 /** Removes the steps of dropped changes, since undoing them would affect other content. */
 function without(steps: JsonValue | undefined, gone: readonly LocalChange[]): JsonValue | undefined {
   if (steps === undefined) return undefined
-  const { done, undone, ...rest } = steps as unknown as { done: readonly KeptStep[]; undone: readonly KeptStep[] }
+  const { done, undone, ...rest } = steps as unknown as StepLists
   const isLeft = ([, , dots]: KeptStep): boolean =>
     dots !== undefined &&
     !gone.some(({ actor, first, last }) => actor === dots[0] && first <= dots[2] && last >= dots[1])
