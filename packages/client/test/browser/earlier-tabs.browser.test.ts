@@ -1,5 +1,5 @@
 // Release test: takes several seconds in a browser.
-/** A storage of format 5, beside a tab of the release that wrote it. A storage of another name stands in for that tab. */
+/** A storage of format 5, beside a tab of the release that wrote it. Another storage stands in for that tab. */
 import type { Page } from 'playwright-core'
 import { expect, it, vi } from 'vitest'
 import { dump, restore } from '../../../storage/test/indexeddb/raw.ts'
