@@ -42,27 +42,40 @@ async function catchUp(world: World): Promise<void> {
   await scheduler.pass(ROUND_MS)
 }
 
+/**
+ * One call ends the fork for an owner of both branches. That device never follows somebody whom its branch has demoted,
+ * so this person may have to call a second time.
+ */
 async function resolveTogether({ team }: World, pages: readonly Page[]) {
-  const forked = async () => {
-    const found: Page[] = []
-    for (const page of pages) if ((await page.run(() => page.sharing.status.state)) === 'forked') found.push(page)
-    return found
-  }
-  if ((await forked()).length < pages.length) return undefined
-  // A device never follows the branch of an owner whom its own has demoted, so that owner has to call again.
-  const areEqual = await areOwnersInAllBranches(pages)
-  if (!(await team!.resolveTogether(pages)) || !areEqual) return undefined
-  await scheduler.pass(ROUND_MS)
-  const [again] = await forked()
-  if (again) throw new Violation('diverged', `the key log of ${again.device.name} is forked after resolveFork()`)
-  return 'which both resolve at once'
+  if ((await forkedAmong(pages)).length < pages.length) return undefined
+  const owners = await ownersOfAllBranches(pages)
+  if (!(await team!.resolveTogether(pages)) || owners.length === 0) return undefined
+  await requireResolved(owners)
+  const demoted = await forkedAmong(pages)
+  if (demoted.length === 0) return 'which both resolve at once'
+  await team!.resolveTogether(demoted)
+  await requireResolved(pages)
+  return 'which a demoted owner resolves twice'
 }
 
-async function areOwnersInAllBranches(pages: readonly Page[]): Promise<boolean> {
+async function requireResolved(pages: readonly Page[]): Promise<void> {
+  await scheduler.pass(ROUND_MS)
+  const [again] = await forkedAmong(pages)
+  if (again) throw new Violation('diverged', `the key log of ${again.device.name} is forked after resolveFork()`)
+}
+
+async function forkedAmong(pages: readonly Page[]): Promise<Page[]> {
+  const found: Page[] = []
+  for (const page of pages) if ((await page.run(() => page.sharing.status.state)) === 'forked') found.push(page)
+  return found
+}
+
+async function ownersOfAllBranches(pages: readonly Page[]): Promise<readonly Page[]> {
+  let owners = pages
   for (const page of pages) {
     const { members } = await page.run(() => page.sharing.status)
-    const owners = members.filter(({ role }) => role === 'owner').map(({ who }) => who)
-    if (!pages.every(({ device }) => owners.includes(`user:${device.user}`))) return false
+    const isListed = (user: string) => members.some(({ who, role }) => who === `user:${user}` && role === 'owner')
+    owners = owners.filter(({ device }) => isListed(device.user))
   }
-  return true
+  return owners
 }

@@ -69,6 +69,11 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     find: 'membership.mayWrite(sender)',
     replace: 'true',
   },
+  'removed-device-writes-beside-kept-edits': {
+    file: `${client}/encrypted/keys/membership.ts`,
+    find: ' && !this.retired.has(sender.sign)',
+    replace: '',
+  },
   'lost-copy-is-stashed-unread': {
     file: `${client}/document/reactions.ts`,
     find: 'this.#options.isUnread?.()',
@@ -90,6 +95,11 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     replace: '',
   },
   'two-owners-resolve-one-fork': {
+    file: 'packages/server/src/features/encryption/key-log.ts',
+    find: 'size <= seen',
+    replace: 'true',
+  },
+  'demoted-owner-resolves-a-fork': {
     file: 'packages/server/src/features/encryption/key-log.ts',
     find: 'size <= seen',
     replace: 'true',

@@ -89,9 +89,13 @@ export class Ledger {
     for (const edit of this.edits) edit.hiddenFrom = edit.hiddenFrom.filter((device) => this.#shutOut.has(device))
   }
 
-  /** An owner has made all rejected edits valid. */
-  rejectedAreKept(): void {
-    for (const edit of this.edits) edit.isForbidden = false
+  forbiddenAmong(marks: readonly Mark[]): Mark[] {
+    return marks.filter((mark) => this.intentions.get(mark)?.edit.isForbidden)
+  }
+
+  /** An owner has made the edits valid that wrote these marks. */
+  kept(marks: readonly Mark[]): void {
+    for (const mark of this.forbiddenAmong(marks)) this.intentions.get(mark)!.edit.isForbidden = false
   }
 
   editsOf(author: string): Edit[] {

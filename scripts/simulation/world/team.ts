@@ -1,10 +1,13 @@
 /** The people of an encrypted document: what they want, and how they answer its states, as the guides tell them to. */
 import type { DocumentEncryptionStatus, MemberRole } from '@joinery/client/encrypted'
 import type { Features } from '../history.ts'
+import { Violation } from '../oracle/judge.ts'
 import type { Ledger } from '../oracle/ledger.ts'
+import type { Mark, Place } from '../oracle/place.ts'
 import type { Device } from './device.ts'
 import type { Operator } from './operator.ts'
 import type { Page } from './page.ts'
+import type { Root } from './schema.ts'
 
 type Task = () => Promise<unknown>
 
@@ -15,6 +18,7 @@ interface Surroundings {
   readonly currentPages: readonly Page[]
   readonly users: readonly string[]
   pagesOf(device: Device): Page[]
+  placesOf(root: Root): Place[]
   reopen(page: Page): Promise<void>
   reload(page: Page): Promise<void>
 }
@@ -76,13 +80,26 @@ export class Team {
    * saved them during a revocation.
    */
   async clearRejected(page: Page): Promise<void> {
-    const { features, ledger, operator } = this.#world
+    const { features, operator } = this.#world
     const { problems } = await page.run(() => page.sharing.status)
     if (!problems.some(({ code }) => code === 'unauthorized')) return
     const wasRevoked = [...this.gone].some(({ user }) => operator.everRevoked.has(user))
     const keeps = operator.hasLostChanges && (this.gone.size > 1 || features.has('signIns') || wasRevoked)
-    if (keeps) ledger.rejectedAreKept()
-    await page.attempt(() => (keeps ? page.sharing.keepRejected() : page.sharing.discardRejected()))
+    await (keeps ? this.#keepRejected(page) : page.attempt(() => page.sharing.discardRejected()))
+  }
+
+  /** A removed device's edit may show only if this call is what brings it onto the owner's page. */
+  async #keepRejected(owner: Page): Promise<void> {
+    const { currentPages, ledger } = this.#world
+    for (const page of currentPages) {
+      const [early] = ledger.forbiddenAmong(await page.run(() => this.#marksIn(page)))
+      if (early) throw new Violation('unauthorized', `${page.device.name} shows ${early} before keepRejected()`)
+    }
+    await owner.attempt(() => owner.sharing.keepRejected().finally(() => ledger.kept(this.#marksIn(owner))))
+  }
+
+  #marksIn({ doc }: Page): Mark[] {
+    return doc.isReady ? this.#world.placesOf(doc.root).flatMap(({ marks }) => marks) : []
   }
 
   /**
