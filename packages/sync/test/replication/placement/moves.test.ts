@@ -82,3 +82,25 @@ it('counts the comparisons of shards, and the time to resolve a difference', () 
   expect(figures('eu2').syncMs).toBeGreaterThan(before.syncMs)
   expect(figures('eu2').answered).toBeGreaterThan(figures('eu3').answered + 5)
 })
+
+it('hands over the tombstone of a document of which it had only a waiting change', () => {
+  const cluster = new Cluster(['eu1', 'us1'])
+  const key = { document: 'd/0', incarnation: '1' }
+  const has = (bytes: Uint8Array, text: string) => Buffer.from(bytes).includes(text)
+  cluster.loses = (_, to, bytes) => to === 'us1' && has(bytes, 'first')
+  for (const tag of ['first', 'second']) {
+    cluster.access('eu1', 'd/0', adding(tag))
+    cluster.run(300)
+  }
+  expect([cluster.engines.get('us1')!.engine.stateOf(key), cluster.holders('d/0')]).toEqual(['alive', ['eu1']])
+
+  // The owner deletes the document before it hears of the rule.
+  cluster.loses = (from, _, bytes) => from === 'us1' || has(bytes, 'first')
+  cluster.place('us1', { pattern: 'd/*', regions: ['eu'] })
+  cluster.access('eu1', 'd/0', { kind: 'delete' })
+  cluster.run(500)
+  expect(cluster.holders('d/0')).toEqual(['eu1', 'us1'])
+  cluster.loses = () => false
+  cluster.run()
+  expect(cluster.holders('d/0')).toEqual(['eu1'])
+})

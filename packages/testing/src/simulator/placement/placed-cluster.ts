@@ -111,6 +111,7 @@ export class PlacedCluster {
         ...(limits && { limits }),
         ...(signers && { signing: signers.of(name) }),
       },
+      incarnations: () => [...this.#byName.values()].flatMap(({ disk }) => disk.incarnations()),
       observe: (from, output) => this.#observe(from, output),
       disk: { latencyMs: 20, failures: writeFailures },
     })

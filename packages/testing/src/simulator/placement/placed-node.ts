@@ -37,6 +37,8 @@ interface PlacedNodeOptions extends Omit<SimNodeOptions, 'observe'> {
   readonly isFounder: boolean
   /** Makes the node remove tombstones of this age. */
   readonly keepDeletedMs: number | undefined
+  /** Returns the incarnations on the disks of all nodes. */
+  readonly incarnations: () => readonly IncarnationKey[]
   readonly observe: (node: PlacedSimNode, output: PlacedOutput) => void
 }
 
@@ -57,6 +59,8 @@ export class PlacedSimNode extends SimNode {
   #announcedMs = 0
   /** The documents that the node has begun to write, and not dropped since. */
   readonly #held = new Set<string>()
+  /** The documents that it had when a rule took them away, even if only as changes that wait for others. */
+  #inMemory = new Set<string>()
   readonly #drops = new Map<string, DropRecord>()
   #checkpoint: string | undefined
   #epochRecord: EpochRecord | undefined
@@ -87,13 +91,11 @@ export class PlacedSimNode extends SimNode {
 
   /**
    * A node can have documents from before a rule. Until it drops them, it may finish the writes that it had accepted,
-   * rewrite what it has and pass on credits, but it must not add other changes.
+   * rewrite what it has, apply deletions and pass on credits, but it must not add other changes.
    */
   mayWrite({ document, kind, parts }: IncarnationWrite): boolean {
-    if (this.mayStore(document)) return true
+    if (this.mayStore(document) || (kind === 'end' && this.#inMemory.has(document))) return true
     const isFinishing = this.#options.schedule.nowMs < this.#announcedMs + RETRIES_MS
-    // It may have had a document only in memory, with changes that wait for others. A tombstone has no content.
-    if (isFinishing && kind === 'end' && parts.length === 1) return true
     return this.#held.has(document) && (isFinishing || document.endsWith(STOCK) || !parts.some(isChange))
   }
 
@@ -142,6 +144,7 @@ export class PlacedSimNode extends SimNode {
 
   override crash(): void {
     this.placed = undefined
+    this.#inMemory.clear()
     super.crash()
   }
 
@@ -193,6 +196,9 @@ export class PlacedSimNode extends SimNode {
   }
 
   #learnRules(): void {
+    const known = this.#options.incarnations().filter((key) => this.placed?.engine.stateOf(key) === 'alive')
+    const isRightful = (document: string) => this.mayStore(document) || this.#inMemory.has(document)
+    this.#inMemory = new Set(known.map(({ document }) => document).filter(isRightful))
     this.#rules = this.placed?.status()?.rules ?? []
     this.#announcedMs = this.#options.schedule.nowMs
   }
@@ -229,6 +235,7 @@ export class PlacedSimNode extends SimNode {
     for (const key of lives) {
       this.disk.drop(key)
       this.#held.delete(key.document)
+      this.#inMemory.delete(key.document)
     }
   }
 }
