@@ -183,3 +183,20 @@ it('a document that the new release has created is closed, too', async () => {
   other.change(({ title }) => title.set('Deals'))
   await other.saved()
 })
+
+it('saved() waits for a conversion that the server gets later than the edits', async () => {
+  const { tab, doc } = await begin()
+  await load(client(url, 'ben'), third)
+  // These fill the first request, and the second one fails.
+  for (const letter of 'abcd') doc.change(({ notes }) => notes.set(letter.repeat(1_000_000)))
+  await tab.close()
+  let requests = 0
+  const failing: typeof fetch = async (input, options) => {
+    if (`${input}`.includes('/migrations') && ++requests === 2) throw new TypeError('fetch failed')
+    return fetch(input, options)
+  }
+  const reloaded = origin.openTab({ fetch: failing }).open('deals', third)
+  await reloaded.saved()
+  expect([requests, reloaded.status.pending]).toEqual([2, 0])
+  expect((await load(client(url, 'cat'), third)).root.notes.slice(0, 4)).toBe('dddd')
+})
