@@ -5,13 +5,13 @@
  */
 
 import { follow } from '../kernel/addresses.ts'
-import { type Container, noteInverse, type StepEffect, unrecorded } from '../kernel/container.ts'
+import { type Container, noteInverse, type StepEffect } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Address } from '../kernel/shared-edits.ts'
 import * as tags from '../kernel/tags.ts'
 import { isEditedByOthers } from '../map/last-editor.ts'
-import type { LwwRegister } from '../types/lww-register.ts'
 import type { Slots } from '../types/slots.ts'
+import { yieldValues } from './rival-creations.ts'
 
 /** A value that a step has created, and the later effects inside it. */
 interface Creation {
@@ -41,21 +41,10 @@ export function withWholeCreations(root: Container, effects: readonly StepEffect
     const created = [...address, key, tag] as Address
     creations.set(JSON.stringify(created), { address: created, effects: [] })
   }
-  const skipped = new Set([...creations.values()].flatMap((each) => (isOwnRecord(root, each) ? each.effects : [])))
-  for (const { address } of skipped) yieldToOthers(follow(root, address))
+  const whole = [...creations.values()].filter((each) => isOwnRecord(root, each))
+  for (const { address } of whole) yieldValues(follow(root, address) as Container)
+  const skipped = new Set(whole.flatMap((each) => each.effects))
   return effects.filter((effect) => !skipped.has(effect) && effect.inverse[0] !== 'made')
-}
-
-/** Lets a value lose to that of somebody who has created a record under the same key. */
-function yieldToOthers(container: Container | undefined): void {
-  const register = container as LwwRegister | undefined
-  const value = register?.[$.tag] === tags.lww ? register.value : undefined
-  if (!register || value === undefined) return
-  unrecorded(register, () => {
-    register[$.touch]()
-    register.state.remove(register[$.place].site)
-    register.set(value, { timeMicros: 1 })
-  })
 }
 
 function isOwnRecord(root: Container, { address, effects, isMade }: Creation): boolean {

@@ -4,6 +4,7 @@ import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
 import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
+import { hasRival, withdrawValues } from '../format-2/rival-creations.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import { copyOf, pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
@@ -307,7 +308,7 @@ export abstract class KeyedEdits extends KeyedValues {
     else if (does === 'restore') this.#restore([key, ...needs] as unknown as CopiedKey)
     else if (does === 'reappear') this[$.pasteKey](key, needs as ContainerCopy)
     else if (does === 'order') this.#reorder(key, needs[0] as number[])
-    else if (does === 'disappear') this.#disappear(key, needs[0] as number, needs[2])
+    else if (does === 'disappear') this.#disappear(key, needs[0] as number, needs[1], needs[2])
     else if (does === 'convert') this.#convert(key, needs[0] as number, needs[1] as JsonValue)
     else this.observer?.revert?.(inverse)
   }
@@ -341,9 +342,7 @@ export abstract class KeyedEdits extends KeyedValues {
     const isRecord = tag === tags.ormap || (tag === tags.struct && !isRichText)
     // If two users created the value concurrently, each user can undo their own writes to it.
     const slot = this.slots.get(key, container[$.tag])
-    const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
-    // `isConcurrent` is also true for concurrent edits of an existing value.
-    return isRecord && !(isConcurrent && slot?.isNew) ? [key] : []
+    return isRecord && !(hasRival(slot) && slot?.isNew) ? [key] : []
   }
 
   /** Redo hides exactly what undo has shown. Edits by others then stay in the hidden value. */
@@ -365,12 +364,14 @@ export abstract class KeyedEdits extends KeyedValues {
    * Undoes the creation of a key's value, unless others have edited it.
    * @param converted the plain value from which it was made.
    */
-  #disappear(key: string, tag: number, converted: JsonValue | undefined): void {
+  #disappear(key: string, tag: number, hasReturned: JsonValue | undefined, converted: JsonValue | undefined): void {
     const container = this[$.findTyped](key, tag)
     if (!container) return
     const isEdited = converted !== undefined && !isSameJson(container.toJSON(), converted)
     if (!isEdited && !this.#isKept(container) && !this.observer?.keeps?.(key)) this[$.removeChild](container)
     else if (converted !== undefined) noteInverse(this, 'convert', key, tag, converted)
+    // A snapshot or a restart leaves `isNew` unset, so the step's own writes may have been spared.
+    else if (!hasReturned && hasRival(this.slots.get(key, tag))) withdrawValues(container)
   }
 
   /** Redoes a conversion whose container stayed for another user's edit. That user's undo may have hidden it since. */

@@ -5,6 +5,7 @@
  * that someone has since deleted an ancestor, which undo must not revive by putting a node under it.
  */
 
+import { hasRival, withdrawValues, yieldValues } from '../format-2/rival-creations.ts'
 import {
   type Container,
   type ContainerSite,
@@ -216,14 +217,35 @@ export class TreeEdits {
     const node = shape.get(id)
     if (!node || node.shows === comes) return
     const parent = replaced ? shape.get(replaced[1]) : node.parent
-    if (comes ? this.#isDeletedByOthers(id) || hiddenFrom(parent) > deletedAbove : this.isKept(id)) return
+    if (comes && (this.#isDeletedByOthers(id) || hiddenFrom(parent) > deletedAbove)) return
+    if (!comes && this.isKept(id)) {
+      this.#withdraw(node)
+      return
+    }
     const opposite = [id, deletedFrom(node.parent), ...(replaced ? [this.#saved(node)] : [])]
     this.#tree[$.touch]()
     unrecorded(this.#tree, () => {
       if (replaced) this.#replace(node, replaced)
+      else if (!comes) this.#yield(node)
       this.show([[id, comes, replaced?.[0] ?? !comes]])
     })
     noteInverse(this.#tree, comes ? 'unmake' : 'remake', ...opposite)
+  }
+
+  /** Lets a node's values and place lose to those of a concurrent creation. */
+  #yield(node: TreeNode): void {
+    yieldValues(this.#nodes.recordFor(node.id))
+    this.#nodes.yieldPlace(node)
+  }
+
+  /** Leaves a node to another user who has created it concurrently. */
+  #withdraw(node: TreeNode): void {
+    const nodes = this.#nodes
+    if (!hasRival(nodes.slotOf(node.id))) return
+    const record = nodes.recordFor(node.id)
+    const hasOverruledOthers = isKeptByUndo(record)
+    withdrawValues(record)
+    if (!hasOverruledOthers) nodes.withdrawPlace(node)
   }
 
   #replace({ id, slot }: TreeNode, [, parent, left, [, content, shared]]: Replaced): void {

@@ -1,5 +1,6 @@
 /** The nodes of a tree, and the elementary writes to them. Nothing here checks arguments or records undo steps. */
 
+import { YIELDING } from '../format-2/rival-creations.ts'
 import { type Container, isOwn } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { NodePlaces } from '../types/node-places.ts'
@@ -116,6 +117,29 @@ export class TreeNodes implements TreeParts {
       node.slot = this.order.replace(node.slot)
       this.put(node.id, node.parent.id, node.slot)
     }
+  }
+
+  /** Writes a node's place again, so that it loses to every concurrent placement. */
+  yieldPlace(node: TreeNode): void {
+    const { id, parent } = node
+    if (!parent) return
+    this.confirmPlaces()
+    this.layout.settling(() => {
+      this.places.removeOwn(id)
+      node.slot = this.order.replace(node.slot)
+      this.places.put(id, parent.id, node.slot, YIELDING)
+      this.layout.noteChanged(id)
+    })
+  }
+
+  /** Lets a node stand where other users have put it, if they have. */
+  withdrawPlace({ id }: TreeNode): void {
+    if (!this.places.isContested(id)) return
+    this.#tree[$.touch]()
+    this.layout.settling(() => {
+      this.places.removeOwn(id)
+      this.layout.noteChanged(id)
+    })
   }
 
   /**

@@ -96,10 +96,29 @@ export class NodePlaces {
   }
 
   /** Writes a node's parent and its position among its siblings. */
-  put(id: string, parent: string, slot: number): void {
+  put(id: string, parent: string, slot: number, stamp: Stamp | undefined = this.#laterStamp(id)): void {
     const key = id + BELOW + parent
-    this.writes.set(this.#site, key, this.writes.head(key), slot, this.#laterStamp(id))
+    this.writes.set(this.#site, key, this.writes.head(key), slot, stamp)
     this.#noteLast(id, parent)
+  }
+
+  /** Whether the local user's placement of a node hides one by another user. */
+  isContested(id: string): boolean {
+    const [last, ...earlier] = this.of(id).flatMap(({ parent }) => this.writes.live(id + BELOW + parent))
+    return last !== undefined && this.#isOwn(last.dot) && earlier.some(({ dot }) => !this.#isOwn(dot))
+  }
+
+  /** Removes the local user's placements of a node. */
+  removeOwn(id: string): void {
+    const site = this.#site
+    const { observes } = site
+    site.observes = (dot) => this.#isOwn(dot)
+    for (const parent of this.#parents.get(id) ?? []) this.writes.remove(site, id + BELOW + parent)
+    site.observes = observes
+  }
+
+  #isOwn(dot: number): boolean {
+    return this.#site.selves.has(dotActor(dot))
   }
 
   /** Returns a timestamp later than the node's last placement if the local clock is behind that placement. */

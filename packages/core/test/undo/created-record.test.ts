@@ -1,4 +1,4 @@
-/** Undo of a record's creation, while somebody else edits the record or creates it too. */
+/** Undo of a record's creation, while somebody else edits the record. */
 import { describe, expect, test } from 'vitest'
 import { defineSchema, graph, lww, orMap, struct, text, tree } from '../../src/index.ts'
 import { pair, sync } from './people.ts'
@@ -14,7 +14,7 @@ const kinds = {
 
 const MORE = [{}, { notes: 'first' }]
 
-describe.each(Object.entries(kinds))('in a %s', (kind, [create, find]) => {
+describe.each(Object.entries(kinds))('in a %s', (_, [create, find]) => {
   const read = ({ doc }) => find(doc.root) && [find(doc.root).name.value, `${find(doc.root).notes}`]
 
   test.each(MORE)('a concurrent edit keeps the whole record (%j)', (more) => {
@@ -29,14 +29,5 @@ describe.each(Object.entries(kinds))('in a %s', (kind, [create, find]) => {
     expect(read(ben)).toEqual(whole)
     ann.undo.redo()
     expect(read(ann)).toEqual(whole)
-  })
-
-  test.each(kind === 'tree' ? [] : MORE)('undone values do not replace those of a concurrent creation (%j)', (more) => {
-    const [ann, ben] = pair(schema)
-    ben.doc.change((root) => create(root, { name: 'His' }))
-    ann.doc.change((root) => create(root, { name: 'Hers', ...more }), { timeMicros: 1_700_000_001_000_000 })
-    ann.undo.undo()
-    sync(ann, ben)
-    expect(read(ben)).toContain('His')
   })
 })

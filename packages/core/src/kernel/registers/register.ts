@@ -310,6 +310,11 @@ export abstract class Register extends CausalContainer {
   }
 
   /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    for (const { dot } of withoutFallbacks(this.#state.live())) visit(dotActor(dot))
+  }
+
+  /** @internal */
   [$.clear](): void {
     this.#state.clear()
   }
