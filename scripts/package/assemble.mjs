@@ -93,10 +93,10 @@ for (const { name, folder, manifest } of packages()) {
   for (const part of manifest.files.filter((file) => file !== 'src' && !file.startsWith('!'))) {
     putFolder(join(folder, part), join(to, part))
   }
-  // The command reads its version here. Bundlers read `sideEffects` from the nearest manifest, not from that of
+  // The command reads its version here. Bundlers read the other fields from the nearest manifest, not from that of
   // `joinery`.
-  const { version, sideEffects } = manifest
-  writeFileSync(join(to, 'package.json'), JSON.stringify({ type: 'module', version, sideEffects }))
+  const { version, sideEffects, browser, imports } = manifest
+  writeFileSync(join(to, 'package.json'), JSON.stringify({ type: 'module', version, sideEffects, browser, imports }))
 }
 writeNodeEntry()
 removeUnreachableDeclarations()

@@ -14,6 +14,8 @@ const PACKAGES = ['core', 'client', 'http-client', 'codemirror', 'prosemirror', 
 const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
 /** Entry points of the other packages, which are mostly for servers. */
 const FURTHER_ENTRIES = ['joinery/storage/key-value', 'joinery/storage/memory', 'joinery/sync']
+/** Modules that other platforms load in place of those that a page's bundler reaches. */
+const VARIANTS = ['./lib/core/dist/platform/platform.js', './lib/core/dist/platform/worker.js']
 
 const DESCRIPTION =
   'Joinery for pages: documents, the client SDK, React hooks and editor bindings, without dependencies.'
@@ -37,7 +39,7 @@ const isForPages = ({ workspace, specifier }) =>
 /** The modules that these reach, and the names of the packages that they import. @param {string[]} entryPoints */
 function reachedFrom(entryPoints) {
   const { inputs } = buildSync({
-    entryPoints,
+    entryPoints: [...entryPoints, ...VARIANTS],
     absWorkingDir: root,
     bundle: true,
     splitting: true,

@@ -8,6 +8,7 @@
  *     await list.saved()
  */
 
+import { explain } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import { shortBundles } from '@joinery/sync/internal'
 import { defaultStorage } from './browser/browser-storage.ts'
@@ -35,7 +36,7 @@ const LOCAL_SERVER = 'http://localhost:8080'
 export function createClient(options: ClientOptions): Client {
   const { tenant, url = globalThis.location?.origin ?? LOCAL_SERVER, storage = defaultStorage(tenant) } = options
   if (typeof storage === 'string' && storage !== 'memory')
-    refuse('CLIENT_ARGUMENT', '"storage" must be a store or "memory"')
+    refuse('CLIENT_ARGUMENT', explain('"storage" must be a store or "memory"'))
   return new LiveClient({ ...options, url, storage: storage === 'memory' ? undefined : storage }, [
     presence,
     migrations,

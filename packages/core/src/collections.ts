@@ -6,17 +6,17 @@
 import { isInDeletedNode } from './format-2/hidden-undo.ts'
 import { beginUndo, renewSteps } from './format-2/nested-undo.ts'
 import { purgeHidden } from './format-2/purging.ts'
-import type { Collections } from './kernel/container.ts'
+import type { Collections, ContainerSite } from './kernel/container.ts'
 import { sourceOf } from './kernel/derived.ts'
 import { readConversions } from './kernel/lists/originals.ts'
 import { markOthers } from './kernel/shared-edit-marks.ts'
 import { requireResettable } from './kernel/spec.ts'
+import { noteCollection } from './platform/uses.ts'
 import { SelectorReader, type Tracking } from './reads/readers.ts'
 import { stepsIn } from './repeat/steps.ts'
 import { isResettable } from './types/tag-numbers.ts'
 
-/** @internal */
-export const collections: Collections & Tracking = {
+const collections: Collections & Tracking = {
   beginUndo,
   renewSteps,
   isLocked: isInDeletedNode,
@@ -27,4 +27,9 @@ export const collections: Collections & Tracking = {
   stepsIn,
   SelectorReader,
   requireResettable: (tag) => requireResettable({ resettable: isResettable(tag) }),
+}
+
+export function attachCollections(site: ContainerSite): void {
+  noteCollection()
+  site.collections = collections
 }

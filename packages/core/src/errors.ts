@@ -55,7 +55,10 @@ export class CoreError extends Error {
   }
 }
 
+/** Stands in for a text that the production build of a page has left out. See `explain`. */
+export const shortMessage = (code: string): string => `${code}: a development build gives details`
+
 /** Throws a `CoreError`. */
-export function refuse(code: CoreErrorCode, message: string): never {
+export function refuse(code: CoreErrorCode, message: string = shortMessage(code)): never {
   throw new CoreError(code, message)
 }

@@ -2,9 +2,11 @@
  * The only core entry point that uses the platform's clock and randomness. No other core module imports it, so the rest
  * of the package is deterministic.
  */
+
 import { type Actor, actorId, replicaId } from './causality/actor.ts'
 import { HybridClock } from './causality/hybrid-clock.ts'
 import { refuse } from './errors.ts'
+import { explain } from './platform/platform.ts'
 
 declare const crypto: { getRandomValues(bytes: Uint8Array): Uint8Array }
 
@@ -62,7 +64,7 @@ export function systemClock(): HybridClock {
  */
 export function newActor(name: string, randomBytes: RandomBytes = platformRandom): Actor {
   if (randomBytes === platformRandom && typeof crypto === 'undefined') {
-    refuse('CORE_PRECONDITION_FAILED', 'this platform has no crypto: pass `randomBytes`')
+    refuse('CORE_PRECONDITION_FAILED', explain('this platform has no crypto: pass `randomBytes`'))
   }
   return { id: actorId(replicaId(name), randomEpoch(randomBytes)), clock: systemClock() }
 }

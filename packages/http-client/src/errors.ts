@@ -1,5 +1,7 @@
 /** Client errors. Each has a stable code and, if the server sent one, the original problem document. */
+
 import type { JsonValue } from '@joinery/core'
+import { shortMessage } from '@joinery/core/internal'
 
 /** An RFC 9457 error response from the server. Its `/openapi.json` lists the `code` values of each route. */
 export interface Problem {
@@ -75,7 +77,7 @@ export function clientErrorTable(): Readonly<Record<ClientErrorCode, string>> {
 }
 
 /** Throws a `ClientError`. */
-export function refuse(code: ClientErrorCode, message: string): never {
+export function refuse(code: ClientErrorCode, message: string = shortMessage(code)): never {
   throw new ClientError(code, message)
 }
 

@@ -1,4 +1,5 @@
 /** Option validation shared by all clients. */
+import { explain } from '@joinery/core/internal'
 import { encodeUtf8 } from '@joinery/core/internal/utf8'
 import { refuse } from './errors.ts'
 
@@ -12,7 +13,8 @@ export function checkNames({
   readonly tenant: string
   readonly nodeId: string
 }): void {
-  if (!/^https?:\/\/[^\s?#]+$/.test(url)) refuse('CLIENT_ARGUMENT', '"url" must be an http(s) URL without ? or #')
+  if (!/^https?:\/\/[^\s?#]+$/.test(url))
+    refuse('CLIENT_ARGUMENT', explain('"url" must be an http(s) URL without ? or #'))
   checkName(nodeId, 'nodeId')
   checkName(tenant, 'tenant')
 }
@@ -22,6 +24,6 @@ function checkName(name: string, option: string): void {
   const isPlain = typeof name === 'string' && name.trim() === name && !/[\p{Cc}\p{Cs}]/u.test(name)
   const bytes = isPlain ? encodeUtf8(name).length : 0
   if (bytes < 1 || bytes > 128) {
-    refuse('CLIENT_ARGUMENT', `"${option}" must be a string of 1 to 128 bytes without control characters`)
+    refuse('CLIENT_ARGUMENT', explain(`"${option}" must be a string of 1 to 128 bytes without control characters`))
   }
 }

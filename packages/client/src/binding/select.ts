@@ -1,6 +1,13 @@
 /** Subscriptions to part of a document, by path or by selector function. */
 import type { FieldSpecs, JsonValue, OrMap, Path, Rga } from '@joinery/core'
-import { type BareDoc, isPlain, type Readable, type Selection, trackedReader } from '@joinery/core/internal'
+import {
+  type BareDoc,
+  isPlain,
+  type Readable,
+  type Selection,
+  trackedReader,
+  usesCollections,
+} from '@joinery/core/internal'
 
 /**
  * Runs a selector now, and again after each change that may concern it.
@@ -40,7 +47,7 @@ export function selectPath<S extends FieldSpecs>(
   path: Path,
   listener: (value: JsonValue | undefined) => void,
 ): () => void {
-  const read = (): JsonValue | undefined => valueAt(doc(), withIndices(doc(), path))
+  const read = (): JsonValue | undefined => valueAt(doc(), usesCollections ? withIndices(doc(), path) : path)
   // Element ids cannot be tracked, so watch the whole list instead.
   const firstId = path.findIndex(isElementId)
   return follow(source, firstId < 0 ? path : path.slice(0, firstId), () => {
@@ -94,12 +101,12 @@ export function shownIn(value: unknown): readonly unknown[] {
 
 /** Returns the value at a path of field names, map keys and list indices, or undefined if there is none. */
 export function valueAt<S extends FieldSpecs>(doc: BareDoc<S, JsonValue>, path: Path): JsonValue | undefined {
-  if (path.some((step, i) => isHiddenKey(doc.find(path.slice(0, i)), step))) return undefined
+  if (usesCollections && path.some((step, i) => isHiddenKey(doc.find(path.slice(0, i)), step))) return undefined
   const found = path.length === 0 ? doc : doc.find(path)
   if (found !== undefined) return found.toJSON()
   const [above, last] = [path.slice(0, -1), path.at(-1) as string | number]
   // A node's `children` exist only in the JSON of the whole tree.
-  const node = last === 'children' ? doc.find(above) : undefined
+  const node = usesCollections && last === 'children' ? doc.find(above) : undefined
   return memberOf(node ? node.path().reduce(memberOf, doc.toJSON()) : valueAt(doc, above), last)
 }
 

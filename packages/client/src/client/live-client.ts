@@ -1,5 +1,7 @@
 /** The implementation of `Client`: a storage, connections and documents, and the features that attach to them. */
+
 import { encodeUtf8, type FieldSpecs, type Schema } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import { ClientError, checkNames, refuse, systemHost } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
@@ -22,7 +24,7 @@ import type { Client, ClientStatus, ForgetOptions } from './types.ts'
 
 function requireHere(name: string, option: 'openSocket' | 'randomBytes', options: ResolvedOptions): void {
   if (options[option] === undefined && !(name in globalThis)) {
-    refuse('CLIENT_ARGUMENT', `this platform has no ${name}: pass \`${option}\``)
+    refuse('CLIENT_ARGUMENT', explain(`this platform has no ${name}: pass \`${option}\``))
   }
 }
 
@@ -175,9 +177,9 @@ export class LiveClient implements Client, ClientParts {
   readonly isDurable = (): boolean => this.#storage.status.durable
 
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions = {}): OpenDoc<S> {
-    if (this.closed) refuse('CLIENT_CLOSED', 'the client was closed')
+    if (this.closed) refuse('CLIENT_CLOSED', explain('the client was closed'))
     if (typeof id !== 'string' || id === '' || encodeUtf8(id).length > textBytesMax) {
-      refuse('CLIENT_ARGUMENT', `a document id must be a string of 1 to ${textBytesMax} bytes`)
+      refuse('CLIENT_ARGUMENT', explain(`a document id must be a string of 1 to ${textBytesMax} bytes`))
     }
     return this.documents.open(id, schema, options)
   }

@@ -1,5 +1,7 @@
 /** What a client offers its features, and the hooks through which they take part in it. */
+
 import type { FieldSpecs } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import { unproxied } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
@@ -62,5 +64,5 @@ export const clients: WeakMap<object, ClientParts> = new WeakMap()
 
 /** Returns a client's internals. Throws `CLIENT_ARGUMENT` if it is not from `createClient`. */
 export function partsOf(client: Client): ClientParts {
-  return clients.get(unproxied(client)) ?? refuse('CLIENT_ARGUMENT', 'expected a client from createClient()')
+  return clients.get(unproxied(client)) ?? refuse('CLIENT_ARGUMENT', explain('expected a client from createClient()'))
 }

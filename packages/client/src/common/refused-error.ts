@@ -1,9 +1,12 @@
 /** Errors for callers that are waiting for the server to store their changes. */
 
+import { explain } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 
 export function closedError(): ClientError {
-  const message = 'closed before the server confirmed the edit: with storage, it is sent later'
+  const message =
+    explain('closed before the server confirmed the edit: with storage, it is sent later') ??
+    'closed before the server confirmed the edit'
   return new ClientError('CLIENT_CLOSED', message)
 }
 

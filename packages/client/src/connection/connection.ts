@@ -1,5 +1,7 @@
 /** One client connection. Obtains a key, connects, and reconnects with a new key if the server rejects it. */
+
 import { encodeUtf8 } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
 import { credentialBytesMax, type Scheduler, type SyncSession } from '@joinery/sync'
@@ -154,7 +156,8 @@ export class Connection {
     // Some authentication libraries return null while nobody is signed in.
     if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
     const bytes = bytesOf(key)
-    if (bytes > credentialBytesMax) throw new RangeError(`expected at most ${credentialBytesMax} bytes, got ${bytes}`)
+    if (bytes > credentialBytesMax)
+      throw new RangeError(explain(`expected at most ${credentialBytesMax} bytes, got ${bytes}`) ?? 'too long')
     this.#options.onKey(key)
   }
 

@@ -1,5 +1,7 @@
 /** A client's documents, one handle per id. */
+
 import type { FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
+import { explain, usesSeeds } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import { builtIn } from '../common/features.ts'
 import { Listeners } from '../common/listeners.ts'
@@ -73,17 +75,21 @@ export class Documents {
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
     const { seed } = options
     const after = this.#acquire(id)
-    if (seed && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed has a different schema')
+    if (usesSeeds && seed && seed.schema !== schema)
+      refuse('CLIENT_ARGUMENT', explain('the seed has a different schema'))
     const migrating = builtIn(this.#options.features, 'migrating')(schema as Schema)
     const { type = 'doc', types = migrating?.types } = options
     const opened =
       this.#documents.get(id) ?? this.#begin({ ...migrating, id, schema: schema as Schema, type, types, seed, after })
     const { document } = opened
-    if (document.options.schema !== (schema as Schema) || (seed && seed.actor !== (opened.seed ?? seed).actor)) {
-      refuse('CLIENT_ARGUMENT', `"${id}" is open with another schema or seed`)
+    if (
+      document.options.schema !== (schema as Schema) ||
+      (usesSeeds && seed && seed.actor !== (opened.seed ?? seed).actor)
+    ) {
+      refuse('CLIENT_ARGUMENT', explain(`"${id}" is open with another schema or seed`))
     }
     // Show a late seed in a microtask: the caller may be rendering while other components show the document.
-    if (seed && !opened.seed)
+    if (usesSeeds && seed && !opened.seed)
       queueMicrotask(() => {
         document.replicas.showSeed(seed)
         document.touch()
@@ -180,7 +186,7 @@ export class Documents {
   /** Removes a document by calling `run`. Throws `CLIENT_DOCUMENT_OPEN` if the document is open. */
   async remove(id: string, run: () => Promise<void>): Promise<void> {
     const after = this.#acquire(id)
-    if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is still open`)
+    if (this.isOpen(id)) refuse('CLIENT_DOCUMENT_OPEN', explain(`"${id}" is still open`))
     await this.#holdBack(id, after.then(run))
     this.removed.emit(id)
   }

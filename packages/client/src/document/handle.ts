@@ -1,6 +1,7 @@
 /** Implements the document handle that `client.open` returns. */
 
 import type { FieldSpecs, Fields, JsonOf, Path, RootFields } from '@joinery/core'
+import { usesMigrations, usesSeeds } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { facadeOf } from '@joinery/http-client/internal'
@@ -12,7 +13,7 @@ import type { DocReplica, OpenStorage } from '../local/storage-provider.ts'
 import type { LiveDocEvent } from '../local/types.ts'
 import { DocumentAccess } from './access.ts'
 import type { ClientContext, ReplicaOptions } from './context.ts'
-import type { HandlePart } from './handle-part.ts'
+import type { HandlePart, MigrationStatus } from './handle-part.ts'
 import { Loaded } from './loaded.ts'
 import type { DocPresence } from './presence-types.ts'
 import { Replicas } from './replicas.ts'
@@ -98,13 +99,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#access = new DocumentAccess(() => this.replica.access)
     this.access = facadeOf(this.#access, ['role', 'reason', 'mayWrite', 'subscribe'])
     this.#status = new Watched(() =>
-      this.#statusReader.read(
-        this.replica,
-        options.schema,
-        options.connection(),
-        this.#loadError,
-        hookOf(parts, 'migration'),
-      ),
+      this.#statusReader.read(this.replica, options.schema, options.connection(), this.#loadError, migrationIn(parts)),
     )
     this.ready = replicas.loaded().then(() => this.#loadParts())
     this.ready.then(
@@ -277,7 +272,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   #lookForServer(): void {
     const { contact } = this.replica
-    const migration = hookOf(this.parts, 'migration')
+    const migration = migrationIn(this.parts)
     // `loaded` must not resolve before `ready`.
     const isReady = this.isReady && this.#hasLoadedParts
     const error =
@@ -288,4 +283,9 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     const isWaiting = this.options.connection() !== 'offline' && migration?.isWaiting
     if (error || (isReady && contact === 'seen' && !isWaiting)) this.loading.settle(error)
   }
+}
+
+function migrationIn(parts: readonly HandlePart[]): MigrationStatus | undefined {
+  if (usesMigrations || usesSeeds) return hookOf(parts, 'migration')
+  return undefined
 }

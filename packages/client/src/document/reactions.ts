@@ -2,8 +2,10 @@
  * Carries out the reaction that `refusal-policy.ts` chooses, and tries again when its reason may have gone: after a
  * delay, with a new role, or on another server store.
  */
+
 import type { FieldSpecs } from '@joinery/core'
 import type { Converter } from '@joinery/core/internal'
+import { usesMigrations } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import { type AccessState, SessionRefusal } from '@joinery/sync'
 import { refusedError } from '../common/refused-error.ts'
@@ -234,7 +236,7 @@ export class Reactions<S extends FieldSpecs> {
     const outcome = await this.#options.convert?.(unmerged ?? (state.remote?.followable ? undefined : 'diverged'))
     if (!this.#isCurrent(state)) return
     this.#parts.copy.awaitLast()
-    if (outcome === 'unmergeable')
+    if (usesMigrations && outcome === 'unmergeable')
       await this.#beginAgain(state, new SessionRefusal('incarnation_mismatch', UNMERGEABLE), true)
     else if (outcome) this.#tryLater(state)
     else this.#ask(state, refusal)

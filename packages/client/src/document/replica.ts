@@ -2,6 +2,7 @@
 
 import type { ChangeNote, FieldSpecs, Seed } from '@joinery/core'
 import type { BareDoc, Unsent } from '@joinery/core/internal'
+import { explain } from '@joinery/core/internal'
 import { refuse, refuseReadOnly } from '@joinery/http-client/common'
 import type { AccessState, SessionRefusal } from '@joinery/sync'
 import { builtIn, hookOf } from '../common/features.ts'
@@ -147,13 +148,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   requireWritable(): void {
-    if (this.isClosed) refuse('CLIENT_CLOSED', 'the document was closed')
-    if (!this.isReady) refuse('CLIENT_NOT_READY', 'the document is not loaded yet')
+    if (this.isClosed) refuse('CLIENT_CLOSED', explain('the document was closed'))
+    if (!this.isReady) refuse('CLIENT_NOT_READY', explain('the document is not loaded yet'))
     const { access } = this
     if (access && !mayWrite(access)) refuseReadOnly(`role ${access.role} cannot edit: ${access.reason}`)
     const { pendingChangesMax } = this.#options.context.limits
     if (this.pending < pendingChangesMax) return
-    refuse('CLIENT_QUEUE_FULL', `the document already has ${pendingChangesMax} unsynced changes`)
+    refuse('CLIENT_QUEUE_FULL', explain(`the document already has ${pendingChangesMax} unsynced changes`))
   }
 
   async saved(): Promise<void> {

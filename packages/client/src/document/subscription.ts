@@ -1,7 +1,7 @@
 /** Manages a document's server subscription: the connection it uses and the state it resumes from. */
 
 import type { FieldSpecs } from '@joinery/core'
-import { type BareDoc, lateWritesIn } from '@joinery/core/internal'
+import { type BareDoc, lateWritesIn, usesCollections } from '@joinery/core/internal'
 import {
   type AccessState,
   type FollowedEvents,
@@ -235,7 +235,8 @@ export class Subscription<S extends FieldSpecs> {
       return there
     }
     let rebuilt = stateOf(this.#copy, actor, base, own)
-    const repairs = lateWritesIn(rebuilt.doc) > 0 && beginsWithSeed(all) ? this.#repairsOf(all, there, base) : []
+    const repairs =
+      usesCollections && lateWritesIn(rebuilt.doc) > 0 && beginsWithSeed(all) ? this.#repairsOf(all, there, base) : []
     if (repairs.length > 0) rebuilt = stateOf(this.#copy, actor, base, [...own, ...repairs])
     this.#copy.waiters.settle(own[0]?.order)
     void this.#copy.replace(rebuilt, remote)

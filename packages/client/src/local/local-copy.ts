@@ -22,6 +22,7 @@ import {
   resumeDoc,
   schemaLevel,
   showsOnlySeed,
+  usesSeeds,
 } from '@joinery/core/internal'
 import type { RandomBytes } from '@joinery/core/system'
 import type { AccessState, NewEntry, Position } from '@joinery/sync'
@@ -188,7 +189,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** Creates a document that is empty except for the seed. */
   blank(actor: Actor, incarnation?: string): BareDoc<S> {
     const doc = this.empty(actor, incarnation)
-    if (this.seed) doc.apply(this.seed.change(doc.incarnation))
+    if (usesSeeds && this.seed) doc.apply(this.seed.change(doc.incarnation))
     return doc
   }
 
@@ -247,7 +248,7 @@ export class LocalCopy<S extends FieldSpecs> {
       doc,
       actor,
       pending,
-      seed: pending.length === 0 ? this.#seedOf(doc) : undefined,
+      seed: usesSeeds && pending.length === 0 ? this.#seedOf(doc) : undefined,
       synced: false,
       position: undefined,
       remote: undefined,
@@ -273,6 +274,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Shows a seed in a document that was opened without one, provided that it is empty. */
   showSeed(seed: Seed): void {
+    if (!usesSeeds) return
     this.seed = seed
     const state = this.state
     if (state.doc.version().size > 0) return
@@ -285,7 +287,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const { seed } = state
     state.seed = undefined
     // The seed becomes an ordinary pending change with the first edit.
-    if (seed) this.add(state, readChangeRecord(seed))
+    if (usesSeeds && seed) this.add(state, readChangeRecord(seed))
     const change = localChange(record, this.nextOrder(), 'made')
     state.pending.push(change)
     if (this.log) {

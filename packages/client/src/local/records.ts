@@ -1,5 +1,7 @@
 /** Keys and formats of the metadata that the client stores alongside its documents. */
+
 import type { ActorId } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import type { AccessState, DocumentKey } from '@joinery/sync'
 import type { RefusedEdit } from './types.ts'
@@ -128,20 +130,22 @@ export function writeRecord(record: DocRecord): string {
 export function readRecord(text: string): DocRecord {
   const record = parse(text) as Partial<DocRecord> | undefined
   if (typeof record?.generation !== 'number' || typeof record.actor !== 'string' || !Array.isArray(record.former)) {
-    refuse('CLIENT_STORAGE', 'invalid document record in storage')
+    refuse('CLIENT_STORAGE', explain('invalid document record in storage') ?? 'damaged record')
   }
   return record as DocRecord
 }
 
 export function readStashed(text: string): readonly StashedEdit[] {
   const edits = parse(text)
-  return Array.isArray(edits) ? edits : refuse('CLIENT_STORAGE', 'invalid refused edits in storage')
+  return Array.isArray(edits)
+    ? edits
+    : refuse('CLIENT_STORAGE', explain('invalid refused edits in storage') ?? 'damaged record')
 }
 
 function parse(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (cause) {
-    return refuse('CLIENT_STORAGE', `invalid JSON in storage: ${String(cause)}`)
+    return refuse('CLIENT_STORAGE', explain(`invalid JSON in storage: ${String(cause)}`) ?? 'damaged record')
   }
 }

@@ -9,11 +9,15 @@ import {
   type MigrationPlan,
   type MigrationRun,
   planOf,
+  usesMigrations,
+  usesSeeds,
 } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import { downloadDocument, migrateDocument } from '@joinery/http-client/document-requests'
 import type { ClientFeature } from '../client/parts.ts'
 import { contentCipherOf, type ReplicaOptions } from '../document/context.ts'
+import type { LiveDocument } from '../document/handle.ts'
+import type { HandlePart } from '../document/handle-part.ts'
 import { mayWrite } from '../local/may-write.ts'
 import { connectWaitMs } from '../local/retry.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
@@ -33,46 +37,59 @@ const FAILURES: Readonly<Record<string, MigrationFailure>> = {
 export const migrations: ClientFeature = {
   migrating: migratingOptions,
   handle(document) {
-    const { id, context } = document
-    let state: MigrationRun<ClientError> | undefined
-    let planned: Seed | undefined
-    let convert: Converter | undefined
-    const start = (): void => {
-      const { schema, seed, type } = document.replicas.options
-      planned = seed
-      // Only a back end begins a document without its seed, and it cannot write an encrypted one.
-      const seeds = seed && type === 'doc' && !contentCipherOf(context, id) ? [seed] : []
-      const plans = [...plansOf(schema), ...seeds.map(planOf)]
-      state?.close()
-      const { replica } = document
-      const onStatus = (): void => document.touch()
-      const client = clientOf(document.options, replica, onStatus)
-      state = plans[0]?.start(plans, client)
-      convert = plans[0]?.converter?.(plans, client)
-      if (!state) return
-      // Deferred, because the caller may be rendering.
-      void Promise.resolve().then(onStatus)
-      if (replica.isReady && state.isBehind) document.loading.reopen()
-    }
+    let part: HandlePart | undefined
     return {
-      get migration() {
-        return state
-      },
+      // A seed may be defined only for a later `client.open`.
       open() {
-        if (!state) start()
+        if (part || !(usesMigrations || usesSeeds)) return
+        part = partOf(document)
+        document.parts.push(part)
       },
-      convert: (obstacle) => convert?.(obstacle),
-      onSwitch: start,
-      touch: () => (planned === document.replicas.options.seed ? state?.touch() : start()),
-      close: () => state?.close(),
     }
   },
+}
+
+function partOf(document: LiveDocument<FieldSpecs>): HandlePart {
+  const { id, context } = document
+  let state: MigrationRun<ClientError> | undefined
+  let planned: Seed | undefined
+  let convert: Converter | undefined
+  const start = (): void => {
+    const { schema, seed, type } = document.replicas.options
+    planned = seed
+    // Only a back end begins a document without its seed, and it cannot write an encrypted one.
+    const seeds = seed && type === 'doc' && !contentCipherOf(context, id) ? [seed] : []
+    const plans = [...plansOf(schema), ...seeds.map(planOf)]
+    state?.close()
+    const { replica } = document
+    const onStatus = (): void => document.touch()
+    const client = clientOf(document.options, replica, onStatus)
+    state = plans[0]?.start(plans, client)
+    convert = plans[0]?.converter?.(plans, client)
+    if (!state) return
+    // Deferred, because the caller may be rendering.
+    void Promise.resolve().then(onStatus)
+    if (replica.isReady && state.isBehind) document.loading.reopen()
+  }
+  return {
+    get migration() {
+      return state
+    },
+    open() {
+      if (!state) start()
+    },
+    convert: (obstacle) => convert?.(obstacle),
+    onSwitch: start,
+    touch: () => (planned === document.replicas.options.seed ? state?.touch() : start()),
+    close: () => state?.close(),
+  }
 }
 
 type Options = Pick<ReplicaOptions<FieldSpecs>, 'id' | 'context' | 'schema' | 'types'>
 
 /** Returns the converter for a replica without a handle. The keys of an encrypted document come with its handle. */
 export function converterOf(options: Options, replica: DocReplica<FieldSpecs>): Converter | undefined {
+  if (!usesMigrations) return undefined
   const plans = contentCipherOf(options.context, options.id) ? [] : plansOf(options.schema)
   return plans[0]?.converter?.(
     plans,
@@ -108,6 +125,7 @@ function failureOf(error: unknown): MigrationFailure | undefined {
 
 /** Returns what a schema's migrations require of a replica: their types, and the mark of a document that needs none. */
 export function migratingOptions(schema: Schema): Migrating | undefined {
+  if (!usesMigrations) return undefined
   const plans = plansOf(schema)
   return plans[0]?.migrating?.(plans)
 }

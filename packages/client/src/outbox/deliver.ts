@@ -1,6 +1,6 @@
 /** Sends the stored edits of one closed document, through an ordinary replica. */
 import { CoreError, type FieldSpecs, type Schema } from '@joinery/core'
-import { type Converter, knownSchemas, standInSchema } from '@joinery/core/internal'
+import { type Converter, schemaFor, standInSchema, usesMigrations } from '@joinery/core/internal'
 import type { Listeners } from '../common/listeners.ts'
 import type { ReplicaOptions } from '../document/context.ts'
 import { splitSeed } from '../local/pending-changes.ts'
@@ -49,7 +49,7 @@ export async function deliver(background: Background, delivery: Delivery): Promi
       } catch {
         // A refusal is returned below. The caller reads from the storage what was stashed or is still pending.
       }
-      if (!options && replica.refusal?.code === 'outdated') schema = knownSchemas.find?.(replica.doc)
+      if (usesMigrations && !options && replica.refusal?.code === 'outdated') schema = schemaFor(replica.doc)
       return replica.refusal ? failure : 'attempted'
     },
   )

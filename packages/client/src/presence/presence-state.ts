@@ -1,6 +1,7 @@
 /** Presence in a document. The local state is throttled, and peers' states expire unless they are renewed. */
 
 import { decodeUtf8, encodeUtf8, type JsonValue } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import { refuse } from '@joinery/http-client/common'
 import { facadeOf } from '@joinery/http-client/internal'
@@ -70,7 +71,7 @@ export class PresenceState implements DocPresence {
 
   update(part: object): void {
     const { state = {} } = this
-    if (!isObject(state) || !isObject(part)) refuse('CLIENT_ARGUMENT', 'presence.update() merges only objects')
+    if (!isObject(state) || !isObject(part)) refuse('CLIENT_ARGUMENT', explain('presence.update() merges only objects'))
     // A removed property must not show through from another owner's part.
     for (const [name, value] of Object.entries(part))
       for (const [, each] of this.#parts) if (value === undefined && isObject(each)) delete each[name]

@@ -1,6 +1,7 @@
 /** Discards refused edits. */
 
 import type { FieldSpecs } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
 import type { ReplicaParts } from '../document/replica-hooks.ts'
@@ -22,7 +23,8 @@ export async function discard<S extends FieldSpecs>(refused: ReplicaParts<S>, wh
   const isWaiting = refusal && copy.state.pending[0] && index >= 0
   const rebuilt = isWaiting && tryWithout(refused, index, which)
   const removed = removeStashed(stashed, id)
-  if (id !== undefined && !removed[0] && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
+  if (id !== undefined && !removed[0] && !isWaiting)
+    refuse('CLIENT_ARGUMENT', explain(`no refused edit has the id "${id}"`))
   const replaced = isWaiting && subscription.replace(rebuilt || stashOthers(refused, index, refusal))
   onStatus()
   const [isWritten] = await Promise.all([replaced, removed[0] && unstash(refused, removed)])

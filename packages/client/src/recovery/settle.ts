@@ -1,6 +1,7 @@
 /** Sends some pending edits without the others, which the server refuses. */
 
 import type { FieldSpecs } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
 import type { ClientContext } from '../document/context.ts'
@@ -16,7 +17,7 @@ import { withEditFirst, withOnly } from './settle-edit.ts'
 export async function retryFirst<S extends FieldSpecs>(refused: ReplicaParts<S>, id: string): Promise<boolean> {
   const { copy, subscription, onStatus } = refused
   const index = placeOf(refused, id)
-  if (index < 0) refuse('CLIENT_ARGUMENT', `no edit with the id "${id}" can be retried`)
+  if (index < 0) refuse('CLIENT_ARGUMENT', explain(`no edit with the id "${id}" can be retried`))
   const rebuilt = index === placeOf(refused) ? undefined : withEditFirst(copy, index)
   if (rebuilt === undefined) return false
   const first = splitSeed(rebuilt.pending)[1][0]

@@ -1,5 +1,6 @@
 /** Removes documents from the device, on request or after long disuse. The server's copies are unaffected. */
 
+import { explain } from '@joinery/core/internal'
 import { refuse } from '@joinery/http-client/common'
 import type { DamagedRecordError } from '@joinery/sync'
 import type { ForgetOptions } from '../client/types.ts'
@@ -29,7 +30,7 @@ export async function forgetDocument(
   { unsent }: ForgetOptions = {},
 ): Promise<void> {
   const release = (await context.tabs?.alone(context.scope, id)) ?? (() => {})
-  if (release === 'taken') refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is open in another tab`)
+  if (release === 'taken') refuse('CLIENT_DOCUMENT_OPEN', explain(`"${id}" is open in another tab`))
   try {
     if (unsent !== 'drop') await requireSent(storage, context, id)
     await remove(storage, context, id)

@@ -5,7 +5,7 @@
 
 import { type ActorId, type JsonValue, typedIn, type UndoManner } from '@joinery/core'
 import type { GestureUndoManager } from '@joinery/core/internal'
-import { planOf, undoManagerOf } from '@joinery/core/internal'
+import { planOf, undoManagerOf, usesMigrations } from '@joinery/core/internal'
 import { contentCipherOf } from '../document/context.ts'
 import type { Document } from '../document/documents.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
@@ -108,7 +108,7 @@ export class UndoHistory {
   }
 
   #prune(doc: Undoable): void {
-    const plans = this.#document.options.schema.migrations?.map(planOf)
+    const plans = usesMigrations ? this.#document.options.schema.migrations?.map(planOf) : undefined
     this.#level = plans?.[0]?.pruneUndo?.(plans, doc, this.#level)
   }
 
@@ -178,7 +178,7 @@ export class UndoHistory {
     // Create the undo manager for a replaced document now, so that it records the next change.
     this.#current(gone)
     const { replica, options } = this.#document
-    if (this.#level !== options.schema.migrations?.length) this.#prune(replica.doc)
+    if (usesMigrations && this.#level !== options.schema.migrations?.length) this.#prune(replica.doc)
     this.#cancel ??= this.#document.context.host.setTimer(
       this.#document.context.limits.markDelayMs,
       () => void this.flush(),

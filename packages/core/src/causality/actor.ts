@@ -3,10 +3,12 @@
  * random bits and belongs to one uninterrupted history of the replica. A replica whose state may have been lost, copied
  * or rolled back continues as a new actor, because a join cannot repair a dot that was used twice.
  */
+
 import { ORDERED, sixBits } from '../codec/six-bits.ts'
 import { compareUtf8, isWellFormed, takesMore } from '../codec/utf8.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import type { HybridClock } from './hybrid-clock.ts'
 
 /** The name of a device or node. Unlike an actor id, it has no epoch, so it is the same across restarts. */
@@ -29,14 +31,14 @@ const EPOCH_BYTES = 12
 /** Validates a replica id: 1 to 128 bytes of well-formed UTF-8. Throws `CORE_ID_INVALID`. */
 export function replicaId(name: string): ReplicaId {
   if (!isWellFormed(name) || name === '' || takesMore(name, limits.replicaIdBytesMax)) {
-    refuse('CORE_ID_INVALID', 'invalid replica id')
+    refuse('CORE_ID_INVALID', explain('invalid replica id'))
   }
   return name as ReplicaId
 }
 
 /** Builds an actor id from a replica id and 12 random bytes. */
 export function actorId(replica: ReplicaId, epoch: Uint8Array): ActorId {
-  if (epoch.length !== EPOCH_BYTES) refuse('CORE_ID_INVALID', 'invalid epoch')
+  if (epoch.length !== EPOCH_BYTES) refuse('CORE_ID_INVALID', explain('invalid epoch'))
   return `${replica}~${sixBits(epoch)}` as ActorId
 }
 
@@ -45,7 +47,7 @@ export function parseActorId(text: string): ActorId {
   const split = text.length - EPOCH_LENGTH
   replicaId(text.slice(0, Math.max(0, split - 1)))
   if (!/~[-\w]{16}$/.test(text)) {
-    refuse('CORE_ID_INVALID', 'invalid actor id')
+    refuse('CORE_ID_INVALID', explain('invalid actor id'))
   }
   return text as ActorId
 }
@@ -84,7 +86,7 @@ export class ActorTable {
     const known = this.#indices.get(id)
     if (known !== undefined) return known
     const index = this.ids.length
-    if (index >= limits.actorsMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.actorsMax exceeded')
+    if (index >= limits.actorsMax) refuse('CORE_LIMIT_EXCEEDED', explain('limits.actorsMax exceeded'))
     this.ids.push(id)
     this.#indices.set(id, index)
     return index

@@ -6,8 +6,10 @@
  * The clock ignores timestamps further ahead than the drift limit, so that one wrong clock does not advance the others.
  * Whether to accept a change with such a timestamp is decided elsewhere, once, during admission.
  */
+
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 
 /** The starting point and drift tolerance of a `HybridClock`. */
 export interface HybridClockOptions {
@@ -67,6 +69,6 @@ export class HybridClock {
 /** Throws `CORE_VALUE_INVALID` unless a time is a non-negative integer that leaves room for later writes. */
 export function checkMicros(micros: number): void {
   if (!Number.isInteger(micros) || micros < 0 || micros > limits.timeMicrosMax) {
-    refuse('CORE_VALUE_INVALID', 'expected a time in whole microseconds')
+    refuse('CORE_VALUE_INVALID', explain('expected a time in whole microseconds'))
   }
 }

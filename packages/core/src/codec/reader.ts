@@ -2,12 +2,14 @@
  * Decodes untrusted input in the format of `Writer`. Lengths are checked before anything is allocated, and only the
  * shortest encoding of an integer is accepted. Errors include the byte offset.
  */
+
 import { refuse } from '../errors.ts'
+import { explain } from '../platform/platform.ts'
 import { readUtf8 } from './utf8.ts'
 
 /** Returns a plain `Uint8Array` view. `Buffer.slice` does not copy, which is unsafe if the buffer is reused. */
 export function plainBytes(bytes: Uint8Array): Uint8Array {
-  if (!bytes) refuse('CORE_VALUE_INVALID', `expected bytes, got ${bytes}`)
+  if (!bytes) refuse('CORE_VALUE_INVALID', explain(`expected bytes, got ${bytes}`))
   return bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
 
@@ -42,13 +44,13 @@ export class Reader {
   }
 
   /** Throws for input that violates `docs/protocol/format.md`. The message contains `what` and the byte offset. */
-  invalid(what: string): never {
-    return refuse('CORE_DECODE_INVALID', `invalid data: ${what} at byte ${this.at - this.#origin}`)
+  invalid(what = 'invalid encoding'): never {
+    return refuse('CORE_DECODE_INVALID', explain(`invalid data: ${what} at byte ${this.at - this.#origin}`))
   }
 
   #need(count: number): void {
     if (count > this.end - this.at) {
-      refuse('CORE_DECODE_TRUNCATED', `expected ${count} bytes at byte ${this.at - this.#origin}`)
+      refuse('CORE_DECODE_TRUNCATED', explain(`expected ${count} bytes at byte ${this.at - this.#origin}`))
     }
   }
 

@@ -1,5 +1,7 @@
 /** Strict UTF-8 encoding and decoding. */
+
 import { refuse } from '../errors.ts'
+import { explain } from '../platform/platform.ts'
 import { platform } from './text-coders.ts'
 import { SHORT_UNITS_MAX } from './writer-sizes.ts'
 
@@ -55,7 +57,7 @@ export function readUtf8(bytes: Uint8Array, from: number, to: number): string {
     return decoder.decode(bytes.subarray(from, to))
   } catch {
     // The decoder's TypeError has no further details to pass on.
-    return refuse('CORE_DECODE_INVALID', 'not UTF-8')
+    return refuse('CORE_DECODE_INVALID', explain('not UTF-8'))
   }
 }
 
@@ -104,6 +106,6 @@ export function takesMore(text: string, bytesMax: number): boolean {
 
 /** Throws unless a string is well-formed and fits in `bytesMax`, the value of the limit named `limit`. */
 export function checkString(text: string, bytesMax: number, limit: string): void {
-  if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'expected a well-formed string')
-  if (takesMore(text, bytesMax)) refuse('CORE_LIMIT_EXCEEDED', `limits.${limit} exceeded`)
+  if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', explain('expected a well-formed string'))
+  if (takesMore(text, bytesMax)) refuse('CORE_LIMIT_EXCEEDED', explain(`limits.${limit} exceeded`))
 }

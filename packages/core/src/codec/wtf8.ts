@@ -2,7 +2,9 @@
  * Converts strings with lone surrogates, which arise when concurrent edits split a surrogate pair: to and from WTF-8
  * (Sapin), and from code units.
  */
+
 import { refuse } from '../errors.ts'
+import { explain } from '../platform/platform.ts'
 import { platform } from './text-coders.ts'
 import { isWellFormed, readUtf8, writeUtf8 } from './utf8.ts'
 
@@ -44,7 +46,7 @@ function readCut(bytes: Uint8Array, from: number, to: number): string {
     const unit = 0xd000 | ((second & 63) << 6) | (third & 63)
     // Reject a surrogate pair written as two lone surrogates: it must be encoded as one code point.
     if (i === start && unit >= 0xdc00 && before >= 0xd800 && before < 0xdc00) {
-      refuse('CORE_DECODE_INVALID', 'invalid WTF-8')
+      refuse('CORE_DECODE_INVALID', explain('invalid WTF-8'))
     }
     text += readUtf8(bytes, start, i) + String.fromCharCode(unit)
     before = unit

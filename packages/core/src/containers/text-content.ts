@@ -1,4 +1,5 @@
 /** The content of a text, and its edits by position. `text.ts` adds the separators around replaced words. */
+
 import { packDot } from '../causality/dot.ts'
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -19,6 +20,7 @@ import { UnitBuffer } from '../kernel/lists/unit-buffer.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as tags from '../kernel/tags.ts'
+import { explain } from '../platform/platform.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 
 /** After this many edits the string is copied into a `UnitBuffer`, where edits do not copy the whole text. */
@@ -95,7 +97,7 @@ export abstract class TextContent extends Revocable<string> {
   }
 
   #checkText(text: string): void {
-    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'text has an unpaired surrogate')
+    if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', explain('text has an unpaired surrogate'))
   }
 
   /** Deletes `count` code units starting at a position. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
@@ -155,7 +157,8 @@ export abstract class TextContent extends Revocable<string> {
 
   #checkBoundary(position: number): void {
     if (this.#edited?.ascii) return
-    if (this.#isInsidePair(position)) refuse('CORE_POSITION_INVALID', `index ${position} splits a surrogate pair`)
+    if (this.#isInsidePair(position))
+      refuse('CORE_POSITION_INVALID', explain(`index ${position} splits a surrogate pair`))
   }
 
   #isInsidePair(position: number): boolean {

@@ -8,19 +8,15 @@ import { closedLevel } from './closed-fields.ts'
 import { schemaLevel } from './levels.ts'
 import type { Doc } from './trial.ts'
 
-/** `defineMigration` sets the function, so that other programs do not bundle it. */
-export const knownSchemas: { find?: typeof find } = {}
-
 /** Weak, because a program may define schemas again and again. */
 let defined: WeakRef<Schema>[] = []
 
 export function learnSchema(schema: Schema): void {
   defined = [...defined.filter((each) => (each.deref() ?? schema) !== schema), new WeakRef(schema)]
-  knownSchemas.find = find
 }
 
 /** Returns the earliest schema that may write the document, unless another fits as well. */
-function find(doc: Doc): Schema | undefined {
+export function schemaFor(doc: Doc): Schema | undefined {
   const fitting = defined.flatMap((each) => each.deref() ?? []).filter((schema) => fits(schema, doc))
   const level = Math.min(...fitting.map(schemaLevel))
   const [schema, rival] = fitting.filter((each) => schemaLevel(each) === level)

@@ -1,7 +1,7 @@
 /** The effects of an undo step, which name their containers by address. */
 
 import { addressOf, follow } from '../kernel/addresses.ts'
-import type { Container, Effect, Inverse } from '../kernel/container.ts'
+import { type Container, collectionsOf, type Effect, type Inverse } from '../kernel/container.ts'
 import { revertIn } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
@@ -24,7 +24,7 @@ export function addressed([container, inverse]: Effect): AddressedEffect {
 export function revert(root: Container, { address, inverse }: AddressedEffect, schema: Spec | undefined): void {
   const container = follow(root, address, schema)
   const { site } = root[$.place]
-  if (!container || site.collections?.isLocked(container)) return
+  if (!container || collectionsOf(site)?.isLocked(container)) return
   revertIn(container, site.anchoring?.rewrite(container, inverse) ?? inverse)
 }
 

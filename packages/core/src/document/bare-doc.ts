@@ -7,6 +7,7 @@
  *
  * `change` and `apply` take time proportional to the data changed; `snapshot` and `load` are O(document).
  */
+
 import { withoutBudget } from '../budget.ts'
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
@@ -16,13 +17,14 @@ import type { JsonValue } from '../codec/json.ts'
 import { plainBytes } from '../codec/reader.ts'
 import { refuse } from '../errors.ts'
 import { reusedActor } from '../kernel/codec.ts'
-import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
+import { type Container, type ContainerSite, collectionsOf, type Effect } from '../kernel/container.ts'
 import { FORMAT } from '../kernel/frame.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
 import { jsonBy } from '../kernel/spec.ts'
+import { explain } from '../platform/platform.ts'
 import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change.ts'
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
 import type {
@@ -65,11 +67,11 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     for (const part of !parts || 'byteLength' in parts ? [parts] : parts) this.apply(part)
     // Refuse to load while local changes are buffered, because new changes would reuse their dots.
     if (this.#replica.buffer.holds(this.actor.id)) {
-      refuse('CORE_PRECONDITION_FAILED', 'cannot load: local changes lack dependencies')
+      refuse('CORE_PRECONDITION_FAILED', explain('cannot load: local changes lack dependencies'))
     }
     site.resuming = false
     site.resumeAfter(this.#replica.past.context.prefix(SELF))
-    if (this.incarnation === '') refuse('CORE_PRECONDITION_FAILED', 'no snapshot or changes to load')
+    if (this.incarnation === '') refuse('CORE_PRECONDITION_FAILED', explain('no snapshot or changes to load'))
     return this
   }
 
@@ -117,7 +119,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
   /** @internal */
   [$.transact](mutate: (root: Fields<S>) => unknown, options: ChangeOptions): ChangeRecord | undefined {
     const site = this.#site
-    if (site.open) refuse('CORE_PRECONDITION_FAILED', 'doc.change() cannot be nested')
+    if (site.open) refuse('CORE_PRECONDITION_FAILED', explain('doc.change() cannot be nested'))
     if (site.reserved?.has(site.first)) reusedActor()
     if (options !== NO_NOTE) {
       checkNote(options)
@@ -255,7 +257,7 @@ export function resumeDoc<D extends Pick<BareDoc, 'actor'>>(doc: D, parts: Uint8
 function observe(site: ContainerSite, observed: Observed): void {
   const { actors } = site
   site.observes = (given) => {
-    const dot = site.collections?.sourceOf(site, given) ?? given
+    const dot = collectionsOf(site)?.sourceOf(site, given) ?? given
     return observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })
   }
   if (observed.find) site.twin = (container) => observed.find?.(container)
@@ -304,7 +306,7 @@ export function diffOf<S extends FieldSpecs>(
   from: VersionVector,
   to: VersionVector,
 ): readonly Patch[] {
-  if (!includes(to, from)) refuse('CORE_PRECONDITION_FAILED', 'the versions are out of order')
+  if (!includes(to, from)) refuse('CORE_PRECONDITION_FAILED', explain('the versions are out of order'))
   const changes = doc[$.replica].history.changesUpTo(to)
   return patchesOf(docAt(doc, from, BareDoc<S>), changes)
 }

@@ -3,12 +3,14 @@
  * change and rarely varies for an author, so it is decoded, validated and hashed once, then recognized by its bytes.
  * All documents and connections share the cache, because an entry depends only on those bytes.
  */
+
 import type { ActorId, ActorTable } from '../causality/actor.ts'
 import { type HashedStart, hashStart } from '../codec/checksum.ts'
 import type { Reader } from '../codec/reader.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { ACTOR_BYTES_MAX, FORMAT, KIND_CHANGE, readActors, readKind } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { BEGINNING_BYTES_MAX, BEGINNINGS_MAX, REQUIRED_FEATURES } from './change-layout.ts'
 
 /** The leading part of a change's header, which consecutive changes of one author usually share. */
@@ -66,9 +68,9 @@ function groupsOf(view: DataView, from: number, to: number): number[] {
 
 function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): Beginning {
   const from = reader.at
-  if (readKind(reader, FORMAT) !== KIND_CHANGE) reader.invalid('unexpected type')
+  if (readKind(reader, FORMAT) !== KIND_CHANGE) reader.invalid(explain('unexpected type'))
   const flags = reader.varint()
-  if (flags >= REQUIRED_FEATURES) reader.invalid('unknown flags')
+  if (flags >= REQUIRED_FEATURES) reader.invalid(explain('unknown flags'))
   const namesAt = reader.at
   reader.skip(reader.varint(limits.incarnationBytesMax))
   for (let left = reader.count(18); left > 0; left -= 1) reader.skip(reader.varint(ACTOR_BYTES_MAX))

@@ -1,9 +1,11 @@
 /** Several changes in one block, in causal order: `kind  count  blocks`. */
+
 import { writeBlock } from '../codec/numbers.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { KIND_BUNDLE, readKind } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { type ChangeHeader, openChange } from './change.ts'
 import type { ApplyResult } from './doc-types.ts'
 
@@ -40,7 +42,7 @@ export function onlyChangeIn(bytes: Uint8Array): Uint8Array | undefined {
 /** Validates a bundle's framing, then yields a view of each change. Collecting the views would slow large bundles. */
 export function* changesIn(bytes: Uint8Array): Generator<Uint8Array, undefined> {
   const reader = new Reader(bytes)
-  if (readKind(reader) !== KIND_BUNDLE) reader.invalid('unexpected type')
+  if (readKind(reader) !== KIND_BUNDLE) reader.invalid(explain('unexpected type'))
   const count = reader.count(CHANGE_BYTES_MIN)
   const { at } = reader
   for (let left = count; left > 0; left -= 1) reader.skip(reader.varint(limits.changeBytesMax))

@@ -3,12 +3,14 @@
  * send the missing changes first. Each change waits for one dot at a time, so that a release examines only changes that
  * may be ready.
  */
+
 import type { ActorId } from '../causality/actor.ts'
 import { subtractRuns } from '../causality/causal-context.ts'
 import type { Dot } from '../causality/dot.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import { firstWhere, pushTo } from '../lists.ts'
+import { explain } from '../platform/platform.ts'
 import { type ChangeRecord, lastOf } from './change.ts'
 
 /** A range of an actor's counters, `from..to`, that this replica is missing. */
@@ -69,7 +71,7 @@ export class CausalBuffer {
   requireRoom(changes: number, bytes: number): void {
     if (changes === 0) return
     if (this.#waiting.size + changes > limits.bufferedChangesMax || this.#bytes + bytes > limits.bufferedBytesMax) {
-      refuse('CORE_BUFFER_FULL', `buffer full: ${this.#waiting.size} changes lack dependencies`)
+      refuse('CORE_BUFFER_FULL', explain(`buffer full: ${this.#waiting.size} changes lack dependencies`))
     }
   }
 

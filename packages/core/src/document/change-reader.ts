@@ -14,6 +14,7 @@ import type { Ordered } from '../kernel/lists/ordered.ts'
 import * as $ from '../kernel/members.ts'
 import { isAwaited } from '../kernel/seen.ts'
 import { SELF } from '../kernel/site.ts'
+import { explain } from '../platform/platform.ts'
 import type { Beginning } from './beginnings.ts'
 import { bytesOf, type ChangeRecord, type Head, isRecord, readRecord } from './change.ts'
 import type { ChangeLog } from './change-log.ts'
@@ -144,7 +145,7 @@ export class ChangeReader {
     this.forget()
     input.actors = actors.map((id) => table.intern(id))
     input.author = input.actors[0]
-    if (this.#site.isDerived(input.author as number)) this.reader.invalid('invalid actor id')
+    if (this.#site.isDerived(input.author as number)) this.reader.invalid(explain('invalid actor id'))
     input.format = blockFormat(bytes)
     if (table.ids.length === met || input.actors.length === 1) return
     input.strangers = new Set(input.actors.slice(1).filter((actor) => actor >= met))
@@ -157,7 +158,7 @@ export class ChangeReader {
     this.reader.finish()
     // Reject unused actor ids, which could fill the actor table. Allow them if skipped content may refer to them.
     const { strangers, opaque } = this.#input
-    if (strangers && strangers.size > 0 && !opaque) this.reader.invalid('unused actor id')
+    if (strangers && strangers.size > 0 && !opaque) this.reader.invalid(explain('unused actor id'))
     return apply
   }
 

@@ -1,4 +1,5 @@
 /** Encodes the change in progress at the end of the log. */
+
 import { parseActorId } from '../causality/actor.ts'
 import { checksumOf } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
@@ -12,6 +13,7 @@ import { blockFormat, KIND_CHANGE, kindIn, writeActors } from '../kernel/frame.t
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
 import {
   type ChangeHeader,
@@ -68,7 +70,7 @@ export class ChangeWriter {
     root[$.writePending](out)
     if (!header || out.table.length > 1) header = this.#replaceHeader(from, payloadAt, note)
     const bytes = slab.since(from)
-    if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.changeBytesMax exceeded')
+    if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', explain('limits.changeBytesMax exceeded'))
     seal?.sign(bytes)
     // Validate application-supplied metadata by decoding the change as a peer would.
     const record = this.#beginning?.flags === 0 ? this.#recordOf(header, bytes) : readChangeRecord(bytes)
@@ -143,7 +145,7 @@ export class ChangeWriter {
   #begin(flags: number): Beginning {
     const { site, incarnation } = this.#replica
     const { table } = this.#out
-    if (incarnation === '') refuse('CORE_ID_INVALID', 'the document is not loaded yet')
+    if (incarnation === '') refuse('CORE_ID_INVALID', explain('the document is not loaded yet'))
     if (!this.#beginning) parseActorId(site.actors.id(SELF))
     const writer = Writer.take()
     writer.byte(kindIn(site.format, KIND_CHANGE))

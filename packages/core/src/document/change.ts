@@ -17,6 +17,7 @@ import { putVarint, type Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { hasKind, KIND_CHANGE } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
 import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE, STAND_IN } from './change-layout.ts'
 
@@ -77,7 +78,7 @@ export interface Change {
 /** Throws `CORE_ID_INVALID` if an incarnation name is malformed or too long. */
 export function checkIncarnation(name: string): void {
   if (!isWellFormed(name) || takesMore(name, limits.incarnationBytesMax)) {
-    refuse('CORE_ID_INVALID', 'invalid incarnation')
+    refuse('CORE_ID_INVALID', explain('invalid incarnation'))
   }
 }
 
@@ -86,9 +87,10 @@ export function checkNote(note: ChangeNote & { readonly timeMicros?: number }): 
   const { author, message, schemaVersion, signature, timeMicros } = note
   if (timeMicros !== undefined) checkMicros(timeMicros)
   for (const text of [author, message]) if (text !== undefined) checkString(text, limits.noteBytesMax, 'noteBytesMax')
-  if (signature && signature.length > limits.noteBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.noteBytesMax exceeded')
+  if (signature && signature.length > limits.noteBytesMax)
+    refuse('CORE_LIMIT_EXCEEDED', explain('limits.noteBytesMax exceeded'))
   if (schemaVersion !== undefined && !(Number.isSafeInteger(schemaVersion) && schemaVersion >= 0)) {
-    refuse('CORE_VALUE_INVALID', 'invalid schema version')
+    refuse('CORE_VALUE_INVALID', explain('invalid schema version'))
   }
 }
 

@@ -2,10 +2,12 @@
  * Validates all changes before any is applied, because bundles are atomic. Each change is checked against its actor's
  * history: the changes in the document, followed by the earlier ones in the same bundle.
  */
+
 import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { refuse } from '../errors.ts'
 import { reusedActor } from '../kernel/codec.ts'
+import { explain } from '../platform/platform.ts'
 import { type CausalBuffer, keyOf } from './causal-buffer.ts'
 import { type ChangeRecord, type Head, lastOf } from './change.ts'
 import type { Past } from './past.ts'
@@ -87,9 +89,9 @@ function checkAt(
 }
 
 export function forked(): never {
-  return refuse('CORE_ACTOR_FORKED', 'duplicate actor id with two histories')
+  return refuse('CORE_ACTOR_FORKED', explain('duplicate actor id with two histories'))
 }
 
 export function otherIncarnation(): never {
-  return refuse('CORE_INCARNATION_MISMATCH', 'document incarnation mismatch')
+  return refuse('CORE_INCARNATION_MISMATCH', explain('document incarnation mismatch'))
 }

@@ -1,10 +1,12 @@
 /** Finds containers by a path of field names, map keys and list indices, as in patches and in the HTTP API. */
+
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import type { Container } from '../kernel/container.ts'
 import { sourceOf } from '../kernel/derived.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import type { Spec } from '../kernel/spec.ts'
+import { usesCollections } from '../platform/uses.ts'
 
 /** A tree, in which the path step `children` leads to a node's child nodes. */
 interface TreeLike extends Container {
@@ -27,7 +29,7 @@ export function findContainer(
   for (let i = 0; i < path.length; i += 1) {
     const step = path[i] as string | number
     const above: TreeLike | undefined = at?.[$.place].parent
-    if (at && step === 'children' && above?.[$.childBelow]) {
+    if (usesCollections && at && step === 'children' && above?.[$.childBelow]) {
       i += 1
       at = above[$.childBelow](at, path[i])
       continue

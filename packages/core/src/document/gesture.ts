@@ -2,11 +2,13 @@
  * An undo step that spans many changes, as during a drag. Successive edits to the same target are merged, so the step's
  * size depends on what was edited rather than on the number of changes.
  */
+
 import type { JsonValue } from '../codec/json.ts'
 import type { Effect, Inverse } from '../kernel/container.ts'
 import type { Deleted } from '../kernel/lists/local-edits.ts'
 import * as $ from '../kernel/members.ts'
 import * as limits from '../limits.ts'
+import { usesCollections } from '../platform/uses.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { type AddressedEffect, addressed } from './address.ts'
 
@@ -53,8 +55,8 @@ export class Gesture {
  * @param isAfter whether to use the target's id after the effect: an assignment gives an element a new id.
  */
 function keyOf({ address, inverse }: AddressedEffect, isAfter = false): string {
-  if (inverse[0] === 'assign') return JSON.stringify([address, inverse[isAfter ? 1 : 5]])
-  return JSON.stringify(address.at(-1) === tags.tree ? [address, inverse[1]] : address)
+  if (usesCollections && inverse[0] === 'assign') return JSON.stringify([address, inverse[isAfter ? 1 : 5]])
+  return JSON.stringify(usesCollections && address.at(-1) === tags.tree ? [address, inverse[1]] : address)
 }
 
 /** Merges successive effects on a text or list. Other types have `[$.merge]`. */

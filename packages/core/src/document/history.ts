@@ -7,6 +7,7 @@ import { refuse } from '../errors.ts'
 import type { Patch } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { encodeBundle } from './bundle.ts'
 import { ChangeLog } from './change-log.ts'
 import type { DocEvent } from './doc-types.ts'
@@ -106,8 +107,9 @@ export class History {
 
   /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` for a pruned or unknown version. */
   changesUpTo(version: VersionVector): Uint8Array[] {
-    if (!includes(version, this.baseVersion)) refuse('CORE_PRECONDITION_FAILED', 'the version is older than the log')
-    if (!includes(this.#past.version(), version)) refuse('CORE_PRECONDITION_FAILED', 'unknown version')
+    if (!includes(version, this.baseVersion))
+      refuse('CORE_PRECONDITION_FAILED', explain('the version is older than the log'))
+    if (!includes(this.#past.version(), version)) refuse('CORE_PRECONDITION_FAILED', explain('unknown version'))
     return this.log.select((actor, last) => last <= version.get(this.#actors.id(actor)))
   }
 }
@@ -116,7 +118,7 @@ export class History {
 export function replay(past: Replayed, changes: readonly Uint8Array[]): void {
   let waiting = 0
   for (const bytes of changes) waiting = past.apply(bytes).waiting
-  if (waiting > 0) refuse('CORE_PRECONDITION_FAILED', 'the version has missing changes')
+  if (waiting > 0) refuse('CORE_PRECONDITION_FAILED', explain('the version has missing changes'))
 }
 
 /** Applies changes to a document and returns the resulting patches. */

@@ -15,6 +15,7 @@ import { pruneUndo } from '../conversion/undo-steps.ts'
 import type { Container, TypeTable } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Stamp } from '../kernel/registers/writes.ts'
+import { noteMigration } from '../platform/uses.ts'
 import { LwwRegister } from '../types/lww-register.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { BareDoc } from './bare-doc.ts'
@@ -146,6 +147,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   const all = [...(from.migrations ?? []), ...(to.migrations ?? []), migration]
   Object.assign(to, { migrations: [...new Map(all.map((each) => [each.name, each])).values()] })
   noteDroppedFields(from, to)
+  noteMigration()
   learnSchema(to)
   return migration
 }

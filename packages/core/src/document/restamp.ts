@@ -2,10 +2,12 @@
  * Rewrites unsent changes with a new incarnation or new timestamps. The author must replace every copy, because a
  * replica that has the same dots with different bytes detects a fork.
  */
+
 import { checksum32 } from '../codec/checksum.ts'
 import { writeUint32 } from '../codec/numbers.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
+import { explain } from '../platform/platform.ts'
 import { type Change, checkIncarnation, flagsOf, openChange, writeNote } from './change.ts'
 import { STAND_IN } from './change-layout.ts'
 
@@ -42,7 +44,7 @@ export function rewriteChange(
   previous?: number,
 ): Uint8Array {
   const { incarnation = header.incarnation, timeMicros } = restamp
-  if (header.signature) refuse('CORE_PRECONDITION_FAILED', 'cannot rewrite a signed change')
+  if (header.signature) refuse('CORE_PRECONDITION_FAILED', explain('cannot rewrite a signed change'))
   const writer = new Writer(bytes.length + 64)
   writer.byte(bytes[0] as number)
   writer.varint(flagsOf(header) | (header.standsFor ? STAND_IN : 0))

@@ -10,13 +10,14 @@ import type { JsonValue } from '../codec/json.ts'
 import { Struct, type ViewClass } from '../containers/struct.ts'
 import { Text as TextContainer } from '../containers/text.ts'
 import { refuse } from '../errors.ts'
-import type { Container, Place, TypeTable } from '../kernel/container.ts'
+import { type Container, collectionsOf, type Place, type TypeTable } from '../kernel/container.ts'
 import { enableDeferral } from '../kernel/deferral.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, recordSpecs, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { rewriteNodes } from '../map/rewrite.ts'
 import type { Unless } from '../mistakes.ts'
+import { explain } from '../platform/platform.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { DisableWinsFlag } from '../types/disable-wins-flag.ts'
 import { EnableWinsFlag } from '../types/enable-wins-flag.ts'
@@ -98,7 +99,7 @@ export function typesIn(schema: Spec | undefined): TypeTable {
   }
   if (schema !== undefined) learn(schema)
   return (tag, place) => {
-    if (place.removable) place.site.collections?.requireResettable(tag)
+    if (place.removable) collectionsOf(place.site)?.requireResettable(tag)
     return known.get(tag)?.create(place)
   }
 }
@@ -206,7 +207,7 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
 export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<StructFields<S>>> {
   requireResettable(nodes)
   for (const name of ['id', 'children']) {
-    if (Object.hasOwn(nodes.fields, name)) refuse('CORE_SCHEMA_INVALID', `field name "${name}" is reserved`)
+    if (Object.hasOwn(nodes.fields, name)) refuse('CORE_SCHEMA_INVALID', explain(`field name "${name}" is reserved`))
   }
   const spec: TreeSpec<Tree<StructFields<S>>> = {
     tag: tags.tree,
@@ -239,7 +240,7 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
   for (const name of required) {
     // Only registers can be required: a field of another type may be empty just because a user cleared it.
     const isValue = [tags.lww, tags.mvreg].includes(fields[name]?.tag as number)
-    if (!isValue) refuse('CORE_SCHEMA_INVALID', `required field "${name}" must be lww or mvRegister`)
+    if (!isValue) refuse('CORE_SCHEMA_INVALID', explain(`required field "${name}" must be lww or mvRegister`))
   }
   return Object.assign(recordSpec(fields), required.length > 0 && { required })
 }

@@ -2,10 +2,12 @@
  * A seed is initial content that replicas can create independently without duplicating it on merge. It is a first
  * change that is byte-identical on every replica, with a [content-addressed actor](content-actor.ts).
  */
+
 import type { ActorId } from '../causality/actor.ts'
 import { isSeedActor, SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { noteSeed } from '../platform/uses.ts'
 import { BareDoc } from './bare-doc.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
@@ -27,6 +29,7 @@ export function makeSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
+  noteSeed()
   const change = makeUnnamed(schema, fill)
   if (isTooLong(change)) refuse('CORE_LIMIT_EXCEEDED', 'limits.seedBytesMax exceeded')
   const actor = contentActor(change)

@@ -15,6 +15,7 @@ import { Writer } from '../codec/writer.ts'
 import { KIND_BUNDLE } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
 import { added } from '../lists.ts'
+import { explain } from '../platform/platform.ts'
 import { encodeBundle, readBundle } from './bundle.ts'
 import { bytesOf, type ChangeRecord, type Decoded, isRecord, readChangeRecord, withBytes } from './change.ts'
 import type { RecentChange } from './following-change.ts'
@@ -178,7 +179,7 @@ export class ShortBundleReader {
       writer.append(record.bytes)
       return record
     }
-    if (flags & ~(TABLE | LENGTH | DEPS)) reader.invalid('unknown flags')
+    if (flags & ~(TABLE | LENGTH | DEPS)) reader.invalid(explain('unknown flags'))
     const last = this.#back(reader, number)
     const { beginning } = flags & TABLE ? this.#back(reader, number) : last
     const change = this.#recent.vacate(number)
@@ -189,6 +190,6 @@ export class ShortBundleReader {
 
   #back(reader: Reader, number: number): RecentChange {
     const back = reader.varint(REACH_MAX - 1)
-    return (back > 0 ? this.#recent.at(number - back) : undefined) ?? reader.invalid('unknown reference')
+    return (back > 0 ? this.#recent.at(number - back) : undefined) ?? reader.invalid(explain('unknown reference'))
   }
 }

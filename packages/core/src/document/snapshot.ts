@@ -31,6 +31,7 @@ import {
 import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import type { Head } from './change.ts'
 import { type FieldName, readFieldNames } from './change-fields.ts'
 import { awaitedIn, type PastState } from './past.ts'
@@ -57,7 +58,7 @@ export interface Snapshot extends PastState {
  */
 export function encodeSnapshot(root: State, incarnation: string, past: PastState, bytes = 0): Uint8Array {
   const { site } = root[$.place]
-  if (site.open) refuse('CORE_PRECONDITION_FAILED', 'cannot snapshot inside doc.change()')
+  if (site.open) refuse('CORE_PRECONDITION_FAILED', explain('cannot snapshot inside doc.change()'))
   const awaited = awaitedIn(past)
   const table = actorsOf(root, awaited)
   const writer = new Writer(1024 + bytes + (bytes >> 3))
@@ -126,11 +127,11 @@ interface Preamble {
 
 export function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   const reader = new Reader(bytes)
-  if (readKind(reader, FORMAT) !== KIND_SNAPSHOT) reader.invalid('unexpected type')
+  if (readKind(reader, FORMAT) !== KIND_SNAPSHOT) reader.invalid(explain('unexpected type'))
   const flags = reader.varint()
-  if (flags > AWAITS) reader.invalid('unknown flags')
+  if (flags > AWAITS) reader.invalid(explain('unknown flags'))
   const check = readUint32(reader)
-  if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid('damaged snapshot')
+  if (checksum32(bytes.subarray(reader.at)) !== check) reader.invalid(explain('damaged snapshot'))
   const incarnation = reader.string(limits.incarnationBytesMax)
   const ids = readActors(reader, known)
   const counters: number[] = []

@@ -1,6 +1,8 @@
 /** Detects typing from the effects of a change, so that undo can group keystrokes. */
+
 import { difference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { usesRegisters } from '../platform/uses.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
 
@@ -12,7 +14,10 @@ export function typedIn(effects: readonly AddressedEffect[]): string | undefined
   let place: string | undefined
   for (const { address, inverse } of effects) {
     const [does, now, before] = inverse
-    if (address.at(-1) === tags.text || (does === 'write' && isTyped(now, (before as readonly JsonValue[])[0]))) {
+    if (
+      address.at(-1) === tags.text ||
+      (usesRegisters && does === 'write' && isTyped(now, (before as readonly JsonValue[])[0]))
+    ) {
       const found = address.join()
       if (place !== undefined && place !== found) return undefined
       place = found

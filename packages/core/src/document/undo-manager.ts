@@ -7,7 +7,7 @@
  */
 
 import type { JsonValue } from '../codec/json.ts'
-import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
+import { type Container, type ContainerSite, collectionsOf, type Effect } from '../kernel/container.ts'
 import { noteDeleted } from '../kernel/lists/sequence-undo.ts'
 import * as $ from '../kernel/members.ts'
 import type { UndoState } from '../kernel/shared-edits.ts'
@@ -169,7 +169,7 @@ export class UndoManager {
   }
 
   #renew(): void {
-    this.#site.collections?.renewSteps(this.#root, [...this.#done, ...this.#undone])
+    collectionsOf(this.#site)?.renewSteps(this.#root, [...this.#done, ...this.#undone])
   }
 
   #run(from: Step[], mode: 'undo' | 'redo'): Uint8Array | undefined {
@@ -181,7 +181,7 @@ export class UndoManager {
     this.#closed = true
     try {
       return this.#change(() => {
-        const effects = this.#site.collections?.beginUndo(this.#root, step.effects, this.#schema) ?? step.effects
+        const effects = collectionsOf(this.#site)?.beginUndo(this.#root, step.effects, this.#schema) ?? step.effects
         for (const effect of effects.toReversed()) revert(this.#root, effect, this.#schema)
       })
     } catch (error) {

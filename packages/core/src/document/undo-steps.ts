@@ -1,4 +1,5 @@
 /** Serializes undo steps to and from JSON. */
+
 import type { ActorId } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
@@ -8,6 +9,7 @@ import { findElementId, formatElementId } from '../kernel/lists/element-id.ts'
 import type { Address, UndoState } from '../kernel/shared-edits.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import type { AddressedEffect } from './address.ts'
 
 /** The effects that one step undoes, oldest first. */
@@ -106,7 +108,7 @@ function checked(steps: JsonValue): Written {
     isListOf(copies, areCopies, limits.undoCopiesMax) &&
     isListOf(joint, isAddress, limits.undoCopiesMax) &&
     isListOf(actors, (id) => typeof id === 'string')
-  return isWell ? (steps as unknown as Written) : refuse('CORE_VALUE_INVALID', 'invalid undo history')
+  return isWell ? (steps as unknown as Written) : refuse('CORE_VALUE_INVALID', explain('invalid undo history'))
 }
 
 function isListOf(list: JsonValue | undefined, isItem: (item: JsonValue) => boolean, most = Infinity): boolean {

@@ -2,6 +2,7 @@
  * The revocable deletions of one list or text. An id without a mark is either shown and never deleted, or purged. An id
  * with a mark is shown while none of its counts is odd, unless it is erased.
  */
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { type Decoder, type Encoder, noteInverse } from '../kernel/container.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
@@ -13,6 +14,7 @@ import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { added, NOTHING_YET } from '../lists.ts'
+import { usesCollections } from '../platform/uses.ts'
 import { elementsIn, indexOf, type Order, showElements } from './elements.ts'
 import { writePlainRow, writeRows } from './mark-codec.ts'
 import { MarkTable, type Piece } from './mark-table.ts'
@@ -249,7 +251,7 @@ export class Deletions {
   #hide({ first, count }: Range): void {
     const host = this.#host
     const slot = host[$.slotOf](first)
-    if (host[$.moves]?.isMoved(first)) host[$.moves].markDeleted(first)
+    if (usesCollections && host[$.moves]?.isMoved(first)) host[$.moves].markDeleted(first)
     host[$.hide](dotActor(slot), dotCounter(slot), count)
   }
 

@@ -1,6 +1,8 @@
 /** The visibility of elements by their own ids, wherever they have been moved. */
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isVisible, type Move, Moves } from '../kernel/lists/moves.ts'
+import { usesCollections } from '../platform/uses.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import { LEFT, RIGHT } from '../sequence/spans.ts'
 import { type ElementRun, endOf, type Range } from './marks.ts'
@@ -28,7 +30,7 @@ export function elementsIn({ sequence, moves }: Order, range: Range): ElementRun
   sequence.forEachRunOf(actor, dotCounter(range.first), dotCounter(endOf(range) - 1), (_, counter, count, deleted) => {
     runs.push({ first: packDot(actor, counter), count, isShown: !deleted })
   })
-  return moves?.size ? moves.elementRuns(sequence, runs) : runs
+  return usesCollections && moves?.size ? moves.elementRuns(sequence, runs) : runs
 }
 
 /** Returns the index that an element has, or would have if it were shown. */

@@ -3,10 +3,12 @@
  * indices and references, which are indices into the block's own actor table. Dots are encoded in `dots.ts` and nested
  * containers in `parts.ts`, because counters need neither.
  */
+
 import type { DotPrefixes } from '../causality/dot-prefixes.ts'
 import type { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
+import { explain } from '../platform/platform.ts'
 import { SELF, type Site } from './site.ts'
 
 /** @typeParam S the `Site` type of the value being encoded. */
@@ -153,10 +155,10 @@ export class Decoder<S extends Site = Site> implements Frame {
 
 /** Throws `CORE_ACTOR_REUSED`: the input attributes dots to the local actor, but this replica never wrote them. */
 export function reusedActor(): never {
-  return refuse('CORE_ACTOR_REUSED', 'this actor lost its own changes: use a new actor')
+  return refuse('CORE_ACTOR_REUSED', explain('this actor lost its own changes: use a new actor'))
 }
 
 /** Throws for input or a snapshot that contains types unknown to this build. */
 export function unknownTypes(): never {
-  return refuse('CORE_FORMAT_UNSUPPORTED', 'unknown types: use allTypes, or upgrade')
+  return refuse('CORE_FORMAT_UNSUPPORTED', explain('unknown types: use allTypes, or upgrade'))
 }

@@ -12,6 +12,8 @@ import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { explain, isBundledPage } from '../platform/platform.ts'
+import { usesCollections } from '../platform/uses.ts'
 import type { Decoder as DecoderOf, Encoder as EncoderOf } from './codec.ts'
 import type { Apply, Encodable, StandaloneCodec } from './contract.ts'
 import type { CounterState } from './counters/counter-state.ts'
@@ -174,6 +176,12 @@ export class ContainerSite extends Site {
   anchoring: Anchoring | undefined
 }
 
+/** Returns undefined unless the site has a list, a map or a tree. @internal */
+export function collectionsOf(site: ContainerSite): Collections | undefined {
+  if (usesCollections) return site.collections
+  return undefined
+}
+
 /** The encoder and decoder types that containers use. */
 export type Encoder = EncoderOf<ContainerSite>
 export type Decoder = DecoderOf<ContainerSite>
@@ -191,10 +199,13 @@ export abstract class Container extends Handle implements Encodable {
   constructor(at: Actor | Place) {
     super()
     const place = 'site' in at ? at : rootPlace(new ContainerSite(at, true))
+    // What a page's bundle has dropped depends on the types of its own copy.
+    if (isBundledPage && !(place.site instanceof ContainerSite))
+      refuse('CORE_SCHEMA_INVALID', 'the page has two copies of Joinery')
     this[$.place] = place
     this[$.born] = place.site.made++
     if (place.depth > limits.containerDepthMax) {
-      refuse('CORE_LIMIT_EXCEEDED', 'limits.containerDepthMax exceeded')
+      refuse('CORE_LIMIT_EXCEEDED', explain('limits.containerDepthMax exceeded'))
     }
   }
 
@@ -275,7 +286,7 @@ export abstract class Container extends Handle implements Encodable {
 
   #codec(): StandaloneCodec {
     const codec = this[$.place].site.standalone && this[$.codec]?.()
-    return codec || refuse('CORE_NOT_IN_CHANGE', 'call this on the document, not a field')
+    return codec || refuse('CORE_NOT_IN_CHANGE', explain('call this on the document, not a field'))
   }
 
   /**
@@ -294,7 +305,7 @@ export abstract class Container extends Handle implements Encodable {
 
   /** Throws if a document field is mutated outside `doc.change()`. @internal */
   [$.requireOpen](): void {
-    if (!this[$.place].site.open) refuse('CORE_NOT_IN_CHANGE', 'cannot edit outside of doc.change()')
+    if (!this[$.place].site.open) refuse('CORE_NOT_IN_CHANGE', explain('cannot edit outside of doc.change()'))
   }
 
   /**

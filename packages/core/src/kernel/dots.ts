@@ -1,6 +1,8 @@
 /** A dot is encoded as `actor  counter`. Lists of dots are sorted by actor reference, then counter. */
+
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { type Claim, type Decoder, type Encoder, reusedActor } from './codec.ts'
 import { SELF } from './site.ts'
 
@@ -60,7 +62,7 @@ export class Ascending {
 
   read(input: Decoder): number {
     const place = readPlace(input)
-    if (place <= this.#last) input.reader.invalid('unsorted ids')
+    if (place <= this.#last) input.reader.invalid(explain('unsorted ids'))
     this.#last = place
     return dotOf(input, place)
   }

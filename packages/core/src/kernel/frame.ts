@@ -1,9 +1,11 @@
 /** What all encoded blocks begin with: a kind, and a table of actors. */
+
 import { type ActorId, type ActorTable, parseActorId } from '../causality/actor.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { FORMAT, KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE } from './block-layout.ts'
 import type { Site } from './site.ts'
 
@@ -16,7 +18,7 @@ export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 export function readKind(reader: Reader, formatMax = 1): number {
   const kind = reader.byte()
   const format = kind >>> 4
-  if (format < 1 || format > formatMax) refuse('CORE_FORMAT_UNSUPPORTED', `unknown format ${format}`)
+  if (format < 1 || format > formatMax) refuse('CORE_FORMAT_UNSUPPORTED', explain(`unknown format ${format}`))
   return kindIn(1, kind)
 }
 
@@ -60,6 +62,6 @@ function readActor(reader: Reader, known: ActorTable | undefined): ActorId {
     return parseActorId(text)
   } catch {
     // Rethrow as a decoding error, which includes the byte offset.
-    return reader.invalid('invalid actor id')
+    return reader.invalid(explain('invalid actor id'))
   }
 }

@@ -1,7 +1,9 @@
 /** Encodes nested containers as length-prefixed parts, so that a build can skip types that it does not know. */
+
 import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import { Decoder } from './codec.ts'
 import * as $ from './members.ts'
 import type { Site } from './site.ts'
@@ -22,7 +24,7 @@ export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder):
   const size = reader.varint()
   if (size > reader.remaining) reader.invalid('invalid length')
   input.depth += 1
-  if (input.depth > limits.containerDepthMax) reader.invalid('nested too deeply')
+  if (input.depth > limits.containerDepthMax) reader.invalid(explain('nested too deeply'))
   const end = reader.at + size
   const outer = input.partEnd
   input.partEnd = end
@@ -55,12 +57,12 @@ export class ListOrder {
     // Most changes touch only one field, so do not allocate the set until a second field is read.
     if (last === undefined) return
     if (this.#ascending) {
-      if (name < last || (name === last && tag <= lastTag)) this.#reader.invalid('unsorted keys')
+      if (name < last || (name === last && tag <= lastTag)) this.#reader.invalid(explain('unsorted keys'))
       return
     }
     this.#passed ??= new Set([partKey(last, lastTag)])
     const key = partKey(name, tag)
-    if (this.#passed.has(key)) this.#reader.invalid('duplicate key')
+    if (this.#passed.has(key)) this.#reader.invalid(explain('duplicate key'))
     this.#passed.add(key)
   }
 }

@@ -12,6 +12,7 @@ import type { HybridClock } from '../causality/hybrid-clock.ts'
 import { DERIVED } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { explain } from '../platform/platform.ts'
 import type { Copies } from './copies.ts'
 import type { Patch } from './patch.ts'
 import { Repairs } from './repairs.ts'
@@ -131,7 +132,8 @@ export class Site {
 
   /** Allocates `count` consecutive dots and returns the first. */
   dots(count: number): number {
-    if (this.last + count > limits.dotCounterMax) refuse('CORE_LIMIT_EXCEEDED', 'limits.dotCounterMax exceeded')
+    if (this.last + count > limits.dotCounterMax)
+      refuse('CORE_LIMIT_EXCEEDED', explain('limits.dotCounterMax exceeded'))
     spend(0, count)
     const first = this.last + 1
     this.last += count
@@ -161,7 +163,7 @@ export class Site {
 
   /** Returns `time`, or throws if it is later than `timeMax`. */
   believed(time: number): number {
-    if (time > this.timeMax) refuse('CORE_TIME_AHEAD', 'timestamp is too far ahead')
+    if (time > this.timeMax) refuse('CORE_TIME_AHEAD', explain('timestamp is too far ahead'))
     return time
   }
 

@@ -1,6 +1,8 @@
 /** A spec describes a schema field: its type, how to create its container, and the handle that applications get. */
+
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import { explain } from '../platform/platform.ts'
 import type { Anchoring, Container, Place, TypeTable } from './container.ts'
 import * as $ from './members.ts'
 
@@ -78,7 +80,7 @@ export type HandleOf<S> = S extends Spec<infer H> ? H : never
 
 /** Throws unless the type can be reset. Removing a map key resets its value, so map values must support that. */
 export function requireResettable({ resettable }: Pick<Spec, 'resettable'>): void {
-  if (!resettable) refuse('CORE_SCHEMA_INVALID', 'invalid map value type: use orSet or pnCounter')
+  if (!resettable) refuse('CORE_SCHEMA_INVALID', explain('invalid map value type: use orSet or pnCounter'))
 }
 
 /** Returns a copy of a spec whose handle is the container itself. */
@@ -86,7 +88,8 @@ export const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) 
 
 /** Returns the spec for a type tag. Its `create` throws `CORE_SCHEMA_INVALID` if the tag is not in `types`. */
 export function specIn(types: TypeTable | undefined, tag: number): Spec<Container> {
-  const create = (place: Place): Container => types?.(tag, place) ?? refuse('CORE_SCHEMA_INVALID', 'unknown type')
+  const create = (place: Place): Container =>
+    types?.(tag, place) ?? refuse('CORE_SCHEMA_INVALID', explain('unknown type'))
   return { tag, resettable: true, create, handle: (made) => made }
 }
 

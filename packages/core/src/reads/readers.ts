@@ -1,6 +1,8 @@
 /** Tracks the data that each selector reads, so that a change re-runs only the affected selectors. */
+
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
+import { usesCollections } from '../platform/uses.ts'
 import { changedKeys } from './keys.ts'
 import { recordOf } from './records.ts'
 import { trackReads } from './track.ts'
@@ -121,6 +123,7 @@ export function trackedReader<R extends object, T>(
   doc: Readable<R>,
   selector: Selection<R, T>,
 ): SelectorReader<R, T> | undefined {
+  if (!usesCollections) return undefined
   const collections = recordOf(doc.root)?.[0][$.place].site.collections as Tracking | undefined
   return collections && new collections.SelectorReader(doc, selector)
 }

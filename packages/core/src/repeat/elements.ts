@@ -13,6 +13,7 @@ import {
   type Versions,
 } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
+import { usesCollections } from '../platform/uses.ts'
 
 type Edit = Pick<Repetition, 'adapt' | 'merging' | 'rename' | 'skip'>
 
@@ -68,7 +69,8 @@ export class RepeatedElements implements Elements {
       if (id === undefined || !isAdded[at]) continue
       // This element is a copy. It comes from an assignment, or from undoing a deletion that never reached the target.
       if (!former.has(id)) this.#edit.skip()
-      else if (is[$.tag] === tags.rga && !isSame(is.get(at), to.get(to.indexOf(id) as number))) next[at] = undefined
+      else if (usesCollections && is[$.tag] === tags.rga && !isSame(is.get(at), to.get(to.indexOf(id) as number)))
+        next[at] = undefined
     }
     const kept = new Set(next)
     if (was)

@@ -7,6 +7,7 @@ import { writtenFields } from '../document/change-fields.ts'
 import type { ChangeOptions } from '../document/doc-types.ts'
 import type { FieldSpecs } from '../document/schema.ts'
 import { CoreError } from '../errors.ts'
+import { collectionsOf } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch } from '../kernel/patch.ts'
 import type { Difference, RepeatedEdits } from './edits.ts'
@@ -169,7 +170,7 @@ export class RepeatedSeries<S extends FieldSpecs, E extends { readonly bytes: Ui
     const [before, after] = [this.#before, this.#after]
     const fields = new Set(run.flatMap((made) => made.fields))
     const scope = this.#options.tools?.refine?.(run, before, after) ?? {
-      steps: after[$.replica].site.collections?.stepsIn(
+      steps: collectionsOf(after[$.replica].site)?.stepsIn(
         after,
         run.flatMap((made) => made.patches),
       ),

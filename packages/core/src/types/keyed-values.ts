@@ -7,7 +7,7 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { collections } from '../collections.ts'
+import { attachCollections } from '../collections.ts'
 import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
 import { holdsFeatures } from '../format-2/features/entries.ts'
 import { FeatureRescues } from '../format-2/features/rescue.ts'
@@ -74,7 +74,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     const { site } = this[$.place]
     enableDeferral()
     site.cutTally ??= (place) => new RemovableCounterState(place)
-    site.collections = collections
+    attachCollections(site)
     if (site.standalone) site.types ??= types ?? typesOf(values)
   }
 

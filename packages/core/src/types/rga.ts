@@ -10,7 +10,7 @@
 
 import type { Actor } from '../causality/actor.ts'
 import { type JsonValue, normalizeAll } from '../codec/json.ts'
-import { collections } from '../collections.ts'
+import { attachCollections } from '../collections.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Inverse, Place, TypeTable } from '../kernel/container.ts'
@@ -53,7 +53,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     super(at)
     this[$.elements] = elements
     const { site } = this[$.place]
-    site.collections = collections
+    attachCollections(site)
     if (site.standalone) site.types ??= types ?? typesOf(elements)
   }
 

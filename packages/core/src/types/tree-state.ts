@@ -3,7 +3,7 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { collections } from '../collections.ts'
+import { attachCollections } from '../collections.ts'
 import { generation } from '../format-2/existence.ts'
 import type { Generation } from '../format-2/generation.ts'
 import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidden.ts'
@@ -62,7 +62,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     super(at)
     const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
-    site.collections = collections
+    attachCollections(site)
     if (site.standalone) site.types ??= types
     this[$.treeJson] = new TreeJson(this, {
       shape: () => nodes.shape,

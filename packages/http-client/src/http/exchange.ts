@@ -2,6 +2,7 @@
 
 import type { JsonValue } from '@joinery/core'
 import { encodeUtf8 } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import { fetchWithinOrigin } from '@joinery/transport/redirects'
 import { ClientError, type Problem } from '../errors.ts'
 import type { Fetch, FetchAnswer, Host } from '../host.ts'
@@ -97,7 +98,7 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
   // The response came from a proxy, captive portal or unrelated server. Browsers report redirects as status 0.
   const what =
     status < 400 && (status === 0 || status >= 300)
-      ? 'the request was redirected: use the target URL'
+      ? (explain('the request was redirected: use the target URL') ?? 'redirected')
       : `expected a Joinery response, got status ${status}`
   throw new ClientError('CLIENT_BAD_ANSWER', what)
 }

@@ -119,7 +119,7 @@ export class Follower {
         health?.succeeded(this)
         return consumer
       } catch (error) {
-        if (isFinal(error)) throw this.#explained(error)
+        if (isFinal(error)) throw this.#platformed(error)
         health?.failed(this, error)
         await delay(RETRY_MS)
       }
@@ -154,7 +154,7 @@ export class Follower {
     return { deliver_policy: DeliverPolicy.StartSequence, opt_start_seq: this.#next }
   }
 
-  #explained(error: unknown): unknown {
+  #platformed(error: unknown): unknown {
     const isGone = error instanceof JetStreamApiError && error.code === JetStreamApiCodes.StreamNotFound
     if (!isGone || this.#stream === undefined) return error
     return new NatsKvError('NATS_KV_BUCKET_REMADE', `the stream ${this.#options.stream} was deleted`, { cause: error })

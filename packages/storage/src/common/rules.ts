@@ -1,3 +1,4 @@
+import { explain } from '@joinery/core/internal'
 import type { Commit, DocumentHead, ImportOptions, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 
@@ -13,43 +14,44 @@ export type HeadState = Pick<
 export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   const version = head?.version ?? 0
   if (commit.expectedVersion !== version) {
-    throw conflict(`the commit expected version ${commit.expectedVersion}, but the latest is ${version}`)
+    throw conflict(explain(`the commit expected version ${commit.expectedVersion}, but the latest is ${version}`))
   }
   const alive = head !== undefined && !head.deleted
   if (commit.kind === 'begin') {
-    if (alive) throw conflict('the document already exists')
+    if (alive) throw conflict(explain('the document already exists'))
     // Reusing a deleted document's incarnation id would resurrect its content.
     if (head?.incarnation === commit.incarnation)
-      throw conflict('cannot reuse the incarnation id of a deleted document')
+      throw conflict(explain('cannot reuse the incarnation id of a deleted document'))
     return
   }
-  if (!alive) throw conflict(head ? 'the document was deleted' : 'the document does not exist')
-  if (head.incarnation !== commit.incarnation) throw conflict('document incarnation mismatch')
+  if (!alive) throw conflict(explain(head ? 'the document was deleted' : 'the document does not exist'))
+  if (head.incarnation !== commit.incarnation) throw conflict(explain('document incarnation mismatch'))
 }
 
 /** Throws `STORE_CONFLICT` unless the snapshot belongs to this head and covers the truncated part of the log. */
 export function checkCompaction(head: HeadState | undefined, snapshot: StoredSnapshot): void {
-  if (!head || head.deleted) throw conflict('there is no document to compact')
-  if (head.incarnation !== snapshot.incarnation) throw conflict('document incarnation mismatch')
-  if (snapshot.version < head.snapshotVersion) throw conflict('a newer snapshot exists')
-  if (snapshot.version > head.version) throw conflict('the snapshot is ahead of the document')
-  if (snapshot.version < head.compactedVersion) throw conflict('the snapshot predates the start of the log')
+  if (!head || head.deleted) throw conflict(explain('there is no document to compact'))
+  if (head.incarnation !== snapshot.incarnation) throw conflict(explain('document incarnation mismatch'))
+  if (snapshot.version < head.snapshotVersion) throw conflict(explain('a newer snapshot exists'))
+  if (snapshot.version > head.version) throw conflict(explain('the snapshot is ahead of the document'))
+  if (snapshot.version < head.compactedVersion) throw conflict(explain('the snapshot predates the start of the log'))
 }
 
 /** Throws `STORE_CONFLICT` if the document has been written or compacted since `expected` was read. */
 export function checkSameHead(head: DocumentHead | undefined, expected: DocumentHead): void {
   const members = ['version', 'incarnation', 'deleted', 'snapshotVersion', 'compactedVersion', 'attributes'] as const
-  if (members.some((name) => head?.[name] !== expected[name])) throw conflict('the document has changed')
+  if (members.some((name) => head?.[name] !== expected[name])) throw conflict(explain('the document has changed'))
 }
 
 /** Throws `STORE_CONFLICT` if the document exists or was deleted, unless `replaces` is set. */
 export function checkImport(head: HeadState | undefined, { replaces = false }: ImportOptions): void {
-  if (head && !replaces) throw conflict(head.deleted ? 'the document was deleted' : 'the document already exists')
+  if (head && !replaces)
+    throw conflict(explain(head.deleted ? 'the document was deleted' : 'the document already exists'))
 }
 
 /** Returns the error for importing an entry at a log position that another document uses. */
 export function positionTaken(position: number): StoreError {
-  return conflict(`log position ${position} is already used by another document`)
+  return conflict(explain(`log position ${position} is already used by another document`))
 }
 
 /** Returns the head that results from a valid commit. */
@@ -73,6 +75,6 @@ export function headAfterCompaction(head: DocumentHead, { version }: StoredSnaps
   return { ...head, snapshotVersion: version, compactedVersion: Math.max(head.compactedVersion, keepAfter) }
 }
 
-function conflict(message: string): StoreError {
+function conflict(message = 'the write conflicts with the stored document'): StoreError {
   return new StoreError('STORE_CONFLICT', message)
 }

@@ -2,6 +2,7 @@
  * Reads a document while others may be writing to it. The parts are read separately, so a concurrent compaction or
  * deletion can make them inconsistent. Such a read returns undefined, and `readConsistently` retries it.
  */
+import { explain } from '@joinery/core/internal'
 import { StoreError } from '../errors.ts'
 import type { DocumentHead, DocumentKey, LogEntry, Store, StoredSnapshot } from './store.ts'
 
@@ -86,5 +87,8 @@ export async function readConsistently<Read>(
     const found = await read(head)
     if (found !== undefined) return found
   }
-  throw new StoreError('STORE_CONFLICT', `document ${JSON.stringify(key.id)} kept changing while being read`)
+  throw new StoreError(
+    'STORE_CONFLICT',
+    explain(`document ${JSON.stringify(key.id)} kept changing while being read`) ?? 'the document kept changing',
+  )
 }

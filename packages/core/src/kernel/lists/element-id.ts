@@ -1,8 +1,10 @@
 /** String ids for list elements and text code units. An id is the dot that created the element: `counter@actor`. */
+
 import { type ActorId, parseActorId, replicaOf } from '../../causality/actor.ts'
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { refuse } from '../../errors.ts'
 import * as limits from '../../limits.ts'
+import { explain } from '../../platform/platform.ts'
 import type { Site } from '../site.ts'
 
 export function formatElementId(site: Site, dot: number): string {
@@ -14,7 +16,7 @@ export const formatElementIds = (site: Site, first: number, count: number): stri
 
 /** Parses an element id. Throws `CORE_POSITION_INVALID` if it is malformed or its actor is unknown. */
 export function parseElementId(site: Site, id: string): number {
-  return findElementId(site, id) ?? refuse('CORE_POSITION_INVALID', 'no such element')
+  return findElementId(site, id) ?? refuse('CORE_POSITION_INVALID', explain('no such element'))
 }
 
 /** Parses an element id. Returns undefined if its actor is unknown. Throws `CORE_POSITION_INVALID` if malformed. */
@@ -57,5 +59,5 @@ function actorOf(id: string, split: number): ActorId {
 }
 
 function malformed(id: string): never {
-  return refuse('CORE_POSITION_INVALID', `expected an element id (counter@actor), got "${id}"`)
+  return refuse('CORE_POSITION_INVALID', explain(`expected an element id (counter@actor), got "${id}"`))
 }

@@ -1,6 +1,8 @@
 /** Positions, ids and cursors of the elements of a list or text. */
+
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { refuse } from '../../errors.ts'
+import { explain } from '../../platform/platform.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import { CausalContainer } from '../causal-container.ts'
 import * as $ from '../members.ts'
@@ -56,7 +58,8 @@ export abstract class ElementIds extends CausalContainer {
   /** Resolves a caller's element id to a dot. Throws `CORE_POSITION_INVALID` if it is unknown. @internal */
   protected [$.known](id: string): number {
     const dot = parseElementId(this[$.place].site, id)
-    if (!this[$.sequence].has(dotActor(dot), dotCounter(dot))) refuse('CORE_POSITION_INVALID', 'no such element')
+    if (!this[$.sequence].has(dotActor(dot), dotCounter(dot)))
+      refuse('CORE_POSITION_INVALID', explain('no such element'))
     return dot
   }
 
@@ -87,7 +90,7 @@ export abstract class ElementIds extends CausalContainer {
   resolveCursor(cursor: string): number {
     if (cursor === START) return 0
     if (cursor === END) return this.length
-    if (!/^[<>]/.test(cursor)) refuse('CORE_POSITION_INVALID', 'invalid cursor')
+    if (!/^[<>]/.test(cursor)) refuse('CORE_POSITION_INVALID', explain('invalid cursor'))
     const slot = this[$.slotOf](this[$.known](cursor.slice(1)))
     const position = this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
     const behind = cursor[0] === '<' && this[$.sequence].isVisible(dotActor(slot), dotCounter(slot))
@@ -124,7 +127,10 @@ export abstract class ElementIds extends CausalContainer {
       count < 0 ||
       index + count > this[$.sequence].length
     ) {
-      refuse('CORE_POSITION_INVALID', `index ${index} with count ${count} is out of range (length ${this.length})`)
+      refuse(
+        'CORE_POSITION_INVALID',
+        explain(`index ${index} with count ${count} is out of range (length ${this.length})`),
+      )
     }
   }
 }

@@ -1,3 +1,4 @@
+import { usesCollections } from '../../platform/uses.ts'
 /**
  * A gap buffer keeps its free space at the position of the last edit, so nearby edits move few items (Finseth, "The
  * craft of text editing", 1991). It holds UTF-16 units in a typed array, or values in a plain array.
@@ -104,7 +105,7 @@ export class GapBuffer<V, B extends Block<V>> {
 
 function move<V>(block: Block<V>, target: number, start: number, end: number): void {
   // Use a loop for plain arrays: `copyWithin` is slower on them, because it does a property lookup per item.
-  if (!Array.isArray(block)) block.copyWithin(target, start, end)
+  if (!(usesCollections && Array.isArray(block))) block.copyWithin(target, start, end)
   else if (target < start) for (let i = start; i < end; i += 1) block[target + i - start] = block[i]
   else for (let i = end - 1; i >= start; i -= 1) block[target + i - start] = block[i]
 }

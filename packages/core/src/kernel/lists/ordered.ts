@@ -15,6 +15,7 @@ import type { Actor } from '../../causality/actor.ts'
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import { dotCounterMax } from '../../limits.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
+import { usesCollections } from '../../platform/uses.ts'
 import { NO_RUNS, RunColumns } from '../../sequence/run-columns.ts'
 import { Sequence } from '../../sequence/sequence.ts'
 import type { Container, Decoder, Encoder, Place } from '../container.ts'
@@ -94,7 +95,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   /** Whether an id is missing, unless the sequence is in a purged element, where edits have no effect. @internal */
   [$.lacks](id: number): boolean {
-    for (let { parent, step } = this[$.place]; parent; { parent, step } = parent[$.place]) {
+    for (let { parent, step } = this[$.place]; usesCollections && parent; { parent, step } = parent[$.place]) {
       if ((parent as Container as Ordered<C>)[$.isTooLate]?.(step as number)) return false
     }
     return !this[$.sequence].has(dotActor(id), dotCounter(id))

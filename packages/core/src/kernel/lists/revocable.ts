@@ -6,7 +6,7 @@ import { MarkTable } from '../../format-2/mark-table.ts'
 import { type Content, endOf, type MarkedRun, type Range } from '../../format-2/marks.ts'
 import type { Arrival } from '../../format-2/placeholders.ts'
 import { fromRows } from '../../format-2/state-rows.ts'
-import type { Decoder, Encoder } from '../container.ts'
+import { collectionsOf, type Decoder, type Encoder } from '../container.ts'
 import type { Apply } from '../contract.ts'
 import * as $ from '../members.ts'
 import { hasExtension } from '../parts.ts'
@@ -66,7 +66,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   /** @internal */
   override [$.reset](): void {
     super[$.reset]()
-    this[$.place].site.collections?.purgeHidden(this)
+    collectionsOf(this[$.place].site)?.purgeHidden(this)
   }
 
   /** @internal */
@@ -98,7 +98,7 @@ export abstract class Revocable<C extends Content> extends Ordered<C> {
   /** Reads the extension. The result merges it together with the body, which `apply` merges. @internal */
   protected [$.readDeletions](input: Decoder, apply: Apply, isOpening = false): Apply {
     const isExtended = hasExtension(input)
-    const convert = isExtended ? input.site.collections?.readConversions(this, input) : undefined
+    const convert = isExtended ? collectionsOf(input.site)?.readConversions(this, input) : undefined
     const rows = isExtended ? readRows(input, (count) => this[$.readContent](input, count)) : []
     return input.context ? this.#joinState(input, rows, apply, isOpening) : this.#joinDelta(input, convert, rows, apply)
   }

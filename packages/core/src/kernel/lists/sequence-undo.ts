@@ -2,7 +2,8 @@
 
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
 import type { JsonValue } from '../../codec/json.ts'
-import { type Container, type Inverse, isOwn } from '../container.ts'
+import { usesCollections } from '../../platform/uses.ts'
+import { type Container, collectionsOf, type Inverse, isOwn } from '../container.ts'
 import { Copies } from '../copies.ts'
 import * as $ from '../members.ts'
 import { findElementId, formatElementId } from './element-id.ts'
@@ -129,7 +130,7 @@ function insertDeleted(list: List, [id, size, at, copied, moved = id]: Deleted):
   if (here !== undefined) list[$.bringBack]?.(here, size, copied as Content)
   // A list that was copied after the deletion has different ids, so fall back to the saved index.
   else list[$.isCopy](element, list[$.pasteContent](copied, idBefore(list, Math.min(at, list.length))), size)
-  if (element !== undefined && here !== element) list[$.place].site.collections?.markOthers(list, element)
+  if (element !== undefined && here !== element) collectionsOf(list[$.place].site)?.markOthers(list, element)
 }
 
 /** Returns the first id of a run or its copy in this sequence, or undefined if the run is missing or split. */
@@ -164,7 +165,7 @@ export function insertCopies(list: List, first: number, size: number, content: C
     list[$.isCopy](first + offset, copy, count)
   }
   if (missing.length === 0) return
-  list[$.place].site.collections?.markOthers(list, first)
+  collectionsOf(list[$.place].site)?.markOthers(list, first)
   list[$.copiesChanged]()
 }
 
@@ -175,7 +176,7 @@ function forEachHidden(list: List, first: number, size: number, visit: (element:
   list[$.sequence].forEachRunOf(actor, counter, counter + size - 1, (_, from, count, deleted) => {
     if (!deleted) return
     const element = packDot(actor, from)
-    if (!list[$.hasMoves]) visit(element, count)
+    if (!(usesCollections && list[$.hasMoves])) visit(element, count)
     else for (let i = 0; i < count; i += 1) if (list[$.shownAt](element + i) === undefined) visit(element + i, 1)
   })
 }

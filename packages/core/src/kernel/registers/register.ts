@@ -5,6 +5,7 @@ import { dotActor } from '../../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../../codec/json.ts'
 import { valueKey } from '../../codec/value-key.ts'
 import { refuse } from '../../errors.ts'
+import { noteRegister } from '../../platform/uses.ts'
 import { causalCodec } from '../causal-codec.ts'
 import { CausalContainer } from '../causal-container.ts'
 import {
@@ -71,6 +72,7 @@ export abstract class Register extends CausalContainer {
   /** @param all true if the register exposes all concurrent writes, false if it exposes only the latest. */
   constructor(at: Actor | Place, all: boolean, state: RegisterState = new DotWrites()) {
     super(at)
+    noteRegister()
     this.#keep = all ? 'unseen' : this[$.place].removable ? 'younger' : 'winner'
     this.#state = state
   }

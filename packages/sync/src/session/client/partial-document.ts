@@ -1,5 +1,6 @@
 /** Buffers a document until its initial download is complete, so that nobody can edit an outdated state. */
 
+import { explain } from '@joinery/core/internal'
 import { SessionRefusal } from '../wire/refusal.ts'
 import { TRANSFER_BYTES_MAX } from './receiver.ts'
 import type { Position } from './remote-types.ts'
@@ -22,7 +23,7 @@ export class PartialDocument {
   add(payload: Uint8Array, position: Position): void {
     this.#bytes += payload.length
     if (this.#bytes > TRANSFER_BYTES_MAX) {
-      throw new SessionRefusal('payload_too_large', `a document must be at most ${TRANSFER_BYTES_MAX} bytes`)
+      throw new SessionRefusal('payload_too_large', explain(`a document must be at most ${TRANSFER_BYTES_MAX} bytes`))
     }
     this.#parts.push({ payload: payload.slice(), position })
   }

@@ -4,6 +4,7 @@
  */
 
 import { CoreError, encodeBundle, ShortBundleReader, ShortBundleWriter } from '@joinery/core'
+import { explain } from '@joinery/core/internal'
 import type { EventFrame } from '../wire/event-frames.ts'
 import type { AuthorName, Chunk, From, Known, Peers, Refused, Subscribed, Update } from '../wire/frames.ts'
 import { encodeHistory } from '../wire/history-payload.ts'
@@ -256,7 +257,11 @@ export class BareRemote {
       change.state = change.actor === actor.id && change.last <= known ? 'sent' : 'written'
     }
     if (lost === 'copied') {
-      this.fail('forked', 'the server has conflicting changes by this actor: this storage was copied')
+      this.fail(
+        'forked',
+        explain('the server has conflicting changes by this actor: this storage was copied') ??
+          'this storage was copied',
+      )
     }
   }
 
@@ -299,7 +304,7 @@ export class BareRemote {
     // An update was lost in transit. Throwing forces a reconnect, which resumes after the last complete update.
     if (waiting > 0 && before !== this.#lackingAt) {
       this.#lackingAt = before
-      throw new SessionRefusal('missing_dependencies', 'an update depends on missing updates')
+      throw new SessionRefusal('missing_dependencies', explain('an update depends on missing updates'))
     }
     this.#advance(version)
     this.#tellUpdate(payload)

@@ -3,6 +3,7 @@
  * transport calls `connected`, `receive` and `disconnected`, and reads the reconnect delay from `retryInMs`.
  */
 
+import { explain } from '@joinery/core/internal'
 import { backoffMs, equalJitter } from '../../backoff.ts'
 import type { Packer } from '../wire/compression.ts'
 import { decodeServerFrame, encodeFrame } from '../wire/frame-codec.ts'
@@ -187,7 +188,7 @@ export class SyncSession implements DocumentSession {
 
   /** Handles `park`, and the reply to a text ping. */
   #parked(): void {
-    if (!this.online) throw new SessionRefusal('malformed', 'unexpected park frame')
+    if (!this.online) throw new SessionRefusal('malformed', explain('unexpected park frame'))
     if (!this.#isAsleep) this.#state = advance(this.#state, 'parked')
     for (const document of this.#table.documents) document.parked?.()
   }
@@ -223,8 +224,9 @@ export class SyncSession implements DocumentSession {
       this.#table.suspend(true)
       // Wake up only now, so that listeners cannot send frames with the old handles.
       this.#state = advance(this.#state, 'online')
-    } else if (this.online) throw new SessionRefusal('malformed', 'duplicate welcome frame')
-    if (welcome.version !== protocolVersion) throw new SessionRefusal('malformed', 'unexpected protocol version')
+    } else if (this.online) throw new SessionRefusal('malformed', explain('duplicate welcome frame'))
+    if (welcome.version !== protocolVersion)
+      throw new SessionRefusal('malformed', explain('unexpected protocol version'))
     const asked = this.#options.subject
     const subject = typeof asked === 'function' ? asked(welcome.subject) : asked
     if (typeof subject === 'object') {
@@ -286,5 +288,9 @@ const FINAL: ReadonlySet<string> = new Set<RefusalCode>(['unauthenticated', 'per
 /** Servers before version 11 name their versions, but not what to upgrade. */
 function withAdvice(goodbye: Goodbye): Goodbye {
   if (!goodbye.message.startsWith('expected protocol version')) return goodbye
-  return { ...goodbye, message: `the server is too old for this client (${goodbye.message}): upgrade the server` }
+  return {
+    ...goodbye,
+    message:
+      explain(`the server is too old for this client (${goodbye.message}): upgrade the server`) ?? 'upgrade the server',
+  }
 }

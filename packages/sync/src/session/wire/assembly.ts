@@ -1,4 +1,5 @@
 /** Reassembles a payload from parts that arrive in order. Never allocates more than the size limit. */
+import { explain } from '@joinery/core/internal'
 import { SessionRefusal } from './refusal.ts'
 
 interface Part {
@@ -14,7 +15,8 @@ export class Assembly {
 
   /** @param name identifies the payload that a part belongs to. */
   constructor(name: string, total: number, bytesMax: number) {
-    if (total > bytesMax) throw new SessionRefusal('payload_too_large', `payload size ${total} exceeds ${bytesMax}`)
+    if (total > bytesMax)
+      throw new SessionRefusal('payload_too_large', explain(`payload size ${total} exceeds ${bytesMax}`))
     this.name = name
     this.bytes = new Uint8Array(total)
   }
@@ -31,7 +33,7 @@ export class Assembly {
       offset + payload.length > total ||
       payload.length === 0
     ) {
-      throw new SessionRefusal('malformed', 'payload parts are out of order')
+      throw new SessionRefusal('malformed', explain('payload parts are out of order'))
     }
     this.bytes.set(payload, offset)
     this.offset += payload.length

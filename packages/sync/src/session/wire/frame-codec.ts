@@ -4,7 +4,7 @@
  */
 import { CoreError, Reader, Writer } from '@joinery/core'
 // Do not import `limits` from the index: bundlers would keep that whole object.
-import { dotCounterMax } from '@joinery/core/internal'
+import { dotCounterMax, explain } from '@joinery/core/internal'
 import {
   type AckLevel,
   type Changes,
@@ -44,7 +44,7 @@ function textUpTo(bytesMax: number): Field<string> {
 const flag: Field<boolean> = {
   read(reader) {
     const byte = reader.byte()
-    return byte === 1 || (byte !== 0 && reader.invalid('a flag must be 0 or 1'))
+    return byte === 1 || (byte !== 0 && reader.invalid(explain('a flag must be 0 or 1')))
   },
   write: (writer, value) => writer.byte(value ? 1 : 0),
 }
@@ -94,7 +94,7 @@ function list<T>(item: Field<T>, bytesEach: number, countMax = Infinity): Field<
   return {
     read(reader) {
       const length = reader.count(bytesEach)
-      if (length > countMax) reader.invalid(`list length exceeds ${countMax}`)
+      if (length > countMax) reader.invalid(explain(`list length exceeds ${countMax}`))
       return Array.from({ length }, () => item.read(reader, {}))
     },
     write(writer, items, frame) {
@@ -108,7 +108,7 @@ function list<T>(item: Field<T>, bytesEach: number, countMax = Infinity): Field<
 const magic: readonly number[] = [0x4a, 0x4e, 0x52, 0x59]
 
 function readVersions(reader: Reader): readonly [number, number] {
-  for (const byte of magic) if (reader.byte() !== byte) reader.invalid('bad magic number')
+  for (const byte of magic) if (reader.byte() !== byte) reader.invalid(explain('bad magic number'))
   return [reader.varint(), reader.varint()]
 }
 
@@ -141,7 +141,7 @@ const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'posit
 
 function readFrom(reader: Reader): From {
   const way = reader.byte()
-  const by = wayNames[way] ?? reader.invalid('unknown resume mode')
+  const by = wayNames[way] ?? reader.invalid(explain('unknown resume mode'))
   return { by, ...ways[way]?.read(reader, {}) } as From
 }
 
@@ -166,7 +166,7 @@ const resume: Layouts['subscribe']['resume'] = {
 /** An enum field, encoded as one byte holding the value's index. */
 function oneOf<T>(values: readonly (T | undefined)[], name: string): Field<T> {
   return {
-    read: (reader) => values[reader.byte()] ?? reader.invalid(`unknown ${name}`),
+    read: (reader) => values[reader.byte()] ?? reader.invalid(explain(`unknown ${name}`)),
     write: (writer, value) => writer.byte(values.indexOf(value)),
   }
 }
@@ -321,7 +321,7 @@ function decode(bytes: Uint8Array, readers: typeof codecs, belongs: (kind: numbe
   try {
     const number = reader.byte()
     const kind = belongs(number) ? kindNames.get(number) : undefined
-    if (kind === undefined) return reader.invalid(`unexpected frame kind ${number}`)
+    if (kind === undefined) return reader.invalid(explain(`unexpected frame kind ${number}`))
     const frame = readers[kind].read(reader, { kind } as Partial<Changes>) as Frame
     reader.finish()
     return frame

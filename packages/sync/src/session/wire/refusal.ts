@@ -76,10 +76,10 @@ export class SessionRefusal extends Error {
 
   constructor(
     code: RefusalCode,
-    message: string,
+    message: string | undefined,
     options: { readonly retryAfterMs?: number; readonly cause?: unknown } = {},
   ) {
-    super(message.slice(0, messageUnitsMax), { cause: options.cause })
+    super((message ?? code).slice(0, messageUnitsMax), { cause: options.cause })
     this.code = code
     this.retryAfterMs = options.retryAfterMs ?? 0
   }
