@@ -1,3 +1,4 @@
+// biome-ignore-all assist/source/organizeImports: bundlers keep this order, which compresses better.
 /**
  * The client keeps documents on the device and syncs them with the server. Edits apply immediately, even offline.
  *
@@ -8,23 +9,23 @@
  *     await list.saved()
  */
 
-import { explain } from '@joinery/core/internal'
+import { seeds } from './seeds/seeds.ts'
 import { refuse } from '@joinery/http-client/common'
 import { shortBundles } from '@joinery/sync/internal'
+import { recovery } from './recovery/recovery.ts'
 import { defaultStorage } from './browser/browser-storage.ts'
-import { LiveClient } from './client/live-client.ts'
 import type { Client } from './client/types.ts'
 import type { ClientOptions } from './connection/client-options.ts'
-import { history } from './history/history.ts'
-import { migrations } from './migrations/migrations.ts'
-import { outboxOf } from './outbox/outbox.ts'
-import { presence } from './presence/presence.ts'
-import { recovery } from './recovery/recovery.ts'
-import { removal } from './removal/removal.ts'
-import { renewal } from './renewal/renewal.ts'
-import { seeds } from './seeds/seeds.ts'
+import { LiveClient } from './client/live-client.ts'
 import { selectors } from './selectors/selectors.ts'
 import { undo } from './undo/undo.ts'
+import { outboxOf } from './outbox/outbox.ts'
+import { presence } from './presence/presence.ts'
+import { removal } from './removal/removal.ts'
+import { history } from './history/history.ts'
+import { explain } from '@joinery/core/internal'
+import { renewal } from './renewal/renewal.ts'
+import { migrations } from './migrations/migrations.ts'
 
 /** Where `joinery serve` listens by default. */
 const LOCAL_SERVER = 'http://localhost:8080'
