@@ -1,7 +1,7 @@
 /** Manages a document's server subscription: the connection it uses and the state it resumes from. */
 
 import type { FieldSpecs } from '@joinery/core'
-import { type BareDoc, lateWritesIn, usesCollections } from '@joinery/core/internal'
+import { type BareDoc, lateWritesIn, usesCollections, usesSeeds } from '@joinery/core/internal'
 import {
   type AccessState,
   type FollowedEvents,
@@ -224,7 +224,7 @@ export class Subscription<S extends FieldSpecs> {
       throw new SessionRefusal('outdated', 'the document has the seed of another release')
     }
     const { pending: own = all.filter(({ actor, last }) => there.known(actor) < last), doc: repeated } = onTop ?? {}
-    if (repeated) {
+    if (usesSeeds && repeated) {
       this.#copy.waiters.settle(own[0]?.order)
       // The new actor needs a new subscription.
       void this.replace({ doc: repeated, actor: repeated.actor, base, pending: own, position: remote?.position })

@@ -1,6 +1,7 @@
 /** What a client asks of a seed when the server has the document with another beginning. */
 import type { Unconverted } from '../conversion/convert.ts'
 import type { TypeTable } from '../kernel/container.ts'
+import { usesSeeds } from '../platform/uses.ts'
 import type { BareDoc } from './bare-doc.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
@@ -41,5 +42,6 @@ interface Attached {
 
 /** Returns a seed's reseeder. It is attached to the seed so that bundlers can drop it when no seed is used. */
 export function reseederOf(seed: object | undefined): Reseeder | undefined {
-  return (seed as Attached | undefined)?.[RESEED]
+  if (usesSeeds) return (seed as Attached | undefined)?.[RESEED]
+  return undefined
 }
