@@ -36,6 +36,7 @@ function ownOnTop<S extends FieldSpecs>(
   const made = (bytes: Uint8Array, source: number) => localChange(bytes, (own[source] as LocalChange).order, 'made')
   // Prefer the original changes, in which new list elements have the ids that the application has seen.
   if (!reseeded?.usesSeed && unchanged.every(apply)) return { pending: unchanged.map((bytes, i) => made(bytes, i + 1)) }
+  if (!reseeded) return { pending: lacking }
   const pending = reseeded?.changes.map((bytes, i) => made(bytes, reseeded.sources?.[i] ?? i)) ?? own
   const { isRepeated, failed = [], unconverted = [] } = reseeded ?? {}
   void stashed.stash(unconverted)

@@ -4,7 +4,7 @@ import type { JsonValue } from '../codec/json.ts'
 import * as limits from '../limits.ts'
 import type { Container, Decoder, Encoder } from './container.ts'
 import type { Apply } from './contract.ts'
-import { deferral, type LazyContainer } from './lazy-container.ts'
+import { type LazyContainer, setDeferral } from './lazy-container.ts'
 import * as $ from './members.ts'
 import { readPart } from './parts.ts'
 import * as tags from './tags.ts'
@@ -28,11 +28,11 @@ interface PartReader {
 /** Caches one container per site and type, used only to decode parts of a loaded state. */
 const readers = new WeakMap<object, Map<number, Container & Partial<PartReader>>>()
 
+const deferral = { skip: defer, open, write }
+
 /** Lets maps and nested records stay encoded after loading. Called by the code that creates them. */
 export function enableDeferral(): void {
-  deferral.skip = defer
-  deferral.open = open
-  deferral.write = write
+  setDeferral(deferral)
 }
 
 function defer(container: LazyContainer, input: Decoder): Apply | undefined {

@@ -9,15 +9,21 @@ import type { Apply } from './contract.ts'
 import * as $ from './members.ts'
 import type { Unread } from './unread.ts'
 
-/** Set by `enableDeferral`. Empty in a program without maps or nested records, as the root is always decoded. */
-export const deferral: {
+interface Deferral {
   /** Skips a block that can be decoded lazily. Otherwise consumes nothing and returns undefined. */
-  skip?(container: LazyContainer, input: Decoder): Apply | undefined
+  skip(container: LazyContainer, input: Decoder): Apply | undefined
   /** Decodes a container that `skip` has left encoded. */
-  open?(container: LazyContainer, unread: Unread): void
+  open(container: LazyContainer, unread: Unread): void
   /** Writes the whole state of such a container. */
-  write?(container: LazyContainer, out: Encoder, unread: Unread): void
-} = {}
+  write(container: LazyContainer, out: Encoder, unread: Unread): void
+}
+
+/** Undefined in a program without maps or nested records, as the root is always decoded. See `deferral.ts`. */
+let deferral: Deferral | undefined
+
+export function setDeferral(given: Deferral): void {
+  deferral = given
+}
 
 export abstract class LazyContainer extends CausalContainer {
   /** The content, while it has not been decoded. @internal */
@@ -33,12 +39,12 @@ export abstract class LazyContainer extends CausalContainer {
 
   /** Decodes the content if it is still encoded. Throws `CORE_DECODE_*` if it is corrupt. @internal */
   protected [$.ensureRead](): void {
-    if (this[$.unread]) deferral.open?.(this, this[$.unread])
+    if (deferral && this[$.unread]) deferral.open(this, this[$.unread])
   }
 
   /** @internal */
   [$.read](input: Decoder): Apply {
-    const skipped = input.lazy && deferral.skip?.(this, input)
+    const skipped = deferral && input.lazy && deferral.skip(this, input)
     if (skipped) return skipped
     // Decode the stored state now, so that corruption is detected before the block is applied.
     this[$.ensureRead]()
@@ -47,7 +53,7 @@ export abstract class LazyContainer extends CausalContainer {
 
   /** @internal */
   [$.writeState](out: Encoder): void {
-    if (this[$.unread]) deferral.write?.(this, out, this[$.unread])
+    if (deferral && this[$.unread]) deferral.write(this, out, this[$.unread])
     else this[$.writeContent](out)
   }
 
