@@ -3,7 +3,7 @@ import { readableSnapshot } from '../document/bare-doc.ts'
 import type { Patch } from '../kernel/patch.ts'
 import type { Target } from '../kernel/repetition.ts'
 import { Counterparts } from './counterparts.ts'
-import { type Edits, EditTimes } from './edit-times.ts'
+import { applyEdits, type Edits, EditTimes } from './edit-times.ts'
 import { Inputs } from './inputs.ts'
 import { Merge } from './merge.ts'
 import type { Convertible, Doc, Trial } from './trial.ts'
@@ -21,7 +21,7 @@ export interface Omitted {
 export function differenceOf(trial: Trial, edits: Edits): (target: Doc) => Omitted | undefined {
   const old = trial.loadOld(edits.base)
   const before = trial.migrate(old)
-  for (const part of edits.parts) old.apply(part)
+  const edited = applyEdits(old, edits)
   // The real document has the edits too, beside the migration.
   before.apply(readableSnapshot(old))
   const inputs = new Inputs()
@@ -30,7 +30,7 @@ export function differenceOf(trial: Trial, edits: Edits): (target: Doc) => Omitt
   let times: EditTimes | undefined
   const { to: schema } = trial.migrations.at(-1) as Convertible
   const merge = new Merge(schema, new Counterparts(trial), (...register) => {
-    times ??= new EditTimes(trial, edits, after, inputs)
+    times ??= new EditTimes(trial, edits, edited, after, inputs)
     return times.of(...register)
   })
   return (target) => {

@@ -5,11 +5,11 @@ import * as $ from '../kernel/members.ts'
 import { isSame, type Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
 import { RepeatedEdits } from '../repeat/edits.ts'
-import { idsBy } from '../reseed/names.ts'
 import type { LwwRegister } from '../types/lww-register.ts'
 import type { Inputs } from './inputs.ts'
+import { Outcome } from './outcome.ts'
 import type { Doc, Trial } from './trial.ts'
-import { addressOf, hasChildren, type Step, stepsTo, valueAt, valuesOf } from './values.ts'
+import { addressOf, hasChildren, type Step, stepsTo, valueAt, valuesUnlike } from './values.ts'
 
 export interface Edits {
   readonly base: readonly Uint8Array[]
@@ -30,18 +30,25 @@ interface Edited {
   readonly timeMicros: number
 }
 
-/** The edited values of one field of the schema, in all records. */
-interface Field {
+/** Some edited values, such as those of one field of the schema in all records. */
+interface Group {
   readonly values: readonly Edited[]
-  /** What the migrations write if these values keep their former content. */
-  without?: Outcome
+  readonly byRecord: ReadonlyMap<string, readonly Edited[]>
+  /** What the migrations write if these values keep their former content. Null if they throw. */
+  without?: Outcome | null
 }
 
-/** The registers of a trial run, under addresses that are equal in all runs. */
-interface Outcome {
-  readonly registers: ReadonlyMap<string, string>
-  readonly neutral: (text: string) => string
+/** The old form with the edits. */
+export interface EditedDoc {
+  readonly doc: Doc
+  /** The time of the last edit of each container, by its address. Only an LWW register stores its time. */
+  readonly times: ReadonlyMap<string, number>
 }
+
+const groupOf = (values: readonly Edited[]): Group => ({
+  values,
+  byRecord: Map.groupBy(values, ({ record }) => record),
+})
 
 export const timeOf = (register: object): number => (register as LwwRegister).timeMicros
 
@@ -52,51 +59,59 @@ export class EditTimes {
   readonly #trial: Trial
   readonly #inputs: Inputs
   readonly #old: Doc
+  readonly #after: Doc
   readonly #timeMicros: number
-  readonly #edited: readonly Edited[]
-  readonly #fields: readonly Field[]
-  readonly #outcome: Outcome
+  readonly #edited: Group
+  readonly #fields: readonly Group[]
+  /** Whether all edits have one time. */
+  readonly #isObvious: boolean
+  #outcome: Outcome | undefined
 
   /** @param after the run with the edits. */
-  constructor(trial: Trial, edits: Edits, after: Doc, inputs: Inputs) {
+  constructor(trial: Trial, edits: Edits, old: EditedDoc, after: Doc, inputs: Inputs) {
     this.#inputs = inputs
     this.#trial = trial
-    this.#old = trial.loadOld(edits.base)
+    this.#old = old.doc
+    this.#after = after
     this.#timeMicros = edits.timeMicros
-    this.#edited = applyEdits(this.#old, trial.loadOld(edits.base), edits)
-    const changed = this.#edited.filter(({ was, is }) => was && !isSame(was, is))
+    const edited = editedValues(old, trial.loadOld(edits.base), edits.timeMicros)
+    this.#edited = groupOf(edited)
+    this.#isObvious = edited.every(({ timeMicros }) => timeMicros === edited[0]?.timeMicros)
+    const changed = edited.filter(({ was, is }) => was && !isSame(was, is))
     const fieldOf = ({ steps }: Edited): string => JSON.stringify(steps.map(({ name, isField }) => isField && name))
-    this.#fields = Array.from(Map.groupBy(changed, fieldOf).values(), (values) => ({ values }))
-    this.#outcome = outcomeOf(trial, after)
+    this.#fields = Array.from(Map.groupBy(changed, fieldOf).values(), groupOf)
   }
 
   /** @param register one of the run with the edits, in which it has another value than in the run without them. */
   of(register: Target, isInNewRecord: boolean): number {
-    const names = new Set(stepsTo(register).map(({ name }) => name))
-    const wasRead = this.#inputs.of(register)
+    if (this.#isObvious) return this.#edited.values[0]?.timeMicros || this.#timeMicros
+    const steps = stepsTo(register)
+    const read = this.#inputs.of(register)
     // Which of the edited values of a field is the source, from the strongest clue to the weakest.
-    const clues: ((value: Edited) => boolean)[] = [
-      ({ record }) => names.has(record),
-      ({ record }) => wasRead(record),
-      ({ is }) => is[$.tag] === tags.lww && isSame(is, register),
-    ]
-    const timeAmong = (values: readonly Edited[]): number =>
-      latest(clues.reduce((left, fits) => (left.some(fits) ? left.filter(fits) : left), values))
-    const address = this.#outcome.neutral(addressOf(register))
-    const dependsOn = (field: Field): boolean => {
-      field.without ??= this.#runWithout(field)
-      return field.without.registers.get(address) !== this.#outcome.registers.get(address)
+    const timeAmong = ({ values, byRecord }: Group): number => {
+      const within = (records: Iterable<string>) => [...records].flatMap((record) => byRecord.get(record) ?? [])
+      const named = within(steps.map(({ name }) => name))
+      const near = named.length > 0 ? preferring(named, ({ record }) => read.has(record)) : within(read)
+      const isEqual = ({ is }: Edited): boolean => is[$.tag] === tags.lww && isSame(is, register)
+      return latest(preferring(near.length > 0 ? near : values, isEqual))
     }
-    const isObvious = this.#edited.every(({ timeMicros }) => timeMicros === this.#edited[0]?.timeMicros)
-    const source = (isInNewRecord || isObvious ? [] : this.#fields)
-      .map((field) => ({ field, time: timeAmong(field.values) }))
+    // Unless one field is the cause, it is a record that was added, moved or deleted, or any of several fields.
+    const otherwise = timeAmong(this.#edited) || this.#timeMicros
+    const candidates = (isInNewRecord ? [] : this.#fields)
+      .map((field) => ({ field, time: timeAmong(field) }))
       .sort((a, b) => b.time - a.time)
-      .find(({ field }) => dependsOn(field))
-    // Otherwise the cause is a record that was added, moved or deleted, or several fields of which each would suffice.
-    return source?.time ?? (timeAmong(this.#edited) || this.#timeMicros)
+    // Each candidate may cost a run of the migrations.
+    while (candidates.at(-1)?.time === otherwise) candidates.pop()
+    return candidates.find(({ field }) => this.#dependsOn(field, steps))?.time ?? otherwise
   }
 
-  #runWithout({ values }: Field): Outcome {
+  #dependsOn(field: Group, register: readonly Step[]): boolean {
+    this.#outcome ??= new Outcome(this.#trial, this.#after)
+    if (field.without === undefined) field.without = this.#runWithout(field)
+    return field.without === null || !this.#outcome.agreesWith(field.without, register)
+  }
+
+  #runWithout({ values }: Group): Outcome | null {
     try {
       const copy = this.#trial.loadOld([readableSnapshot(this.#old)], 'without')
       const revert = (): void => {
@@ -104,35 +119,46 @@ export class EditTimes {
         for (const { steps, was, is } of values) again.repeatIn(is, was as Target, valueAt(copy, steps))
       }
       copy.change(revert, { timeMicros: latest(values) + 1 })
-      return outcomeOf(this.#trial, this.#trial.migrate(copy))
+      return new Outcome(this.#trial, this.#trial.migrate(copy))
     } catch {
       // Nobody has seen this state, so a migration may refuse it. Every register then counts as depending on the field.
-      return { registers: new Map(), neutral: String }
+      return null
     }
   }
 }
 
-/** Applies the edits to `old`, and returns what they have written. */
-function applyEdits(old: Doc, former: Doc, { parts, timeMicros: last }: Edits): Edited[] {
-  // Only an LWW register stores its time.
+/** Returns the values that fit, or all if none does. */
+function preferring(values: readonly Edited[], fits: (value: Edited) => boolean): readonly Edited[] {
+  const fitting = values.filter(fits)
+  return fitting.length > 0 ? fitting : values
+}
+
+export function applyEdits(doc: Doc, { parts, timeMicros: last }: Edits): EditedDoc {
   const times = new Map<string, number>()
   let time = last
-  old.subscribe(({ patches }) => {
-    for (const container of patches.flatMap(({ path }) => old.find(path) ?? [])) times.set(addressOf(container), time)
+  const unsubscribe = doc.subscribe(({ patches }) => {
+    for (const container of patches.flatMap(({ path }) => doc.find(path) ?? [])) times.set(addressOf(container), time)
   })
   for (const part of parts) {
     time = isChange(part) ? openChange(part).header.timeMicros : last
-    old.apply(part)
+    doc.apply(part)
   }
-  const addresses = new Set([...[former, old].flatMap(valuesOf).map(addressOf), ...times.keys()])
+  unsubscribe()
+  return { doc, times }
+}
+
+const areAlike = (a: Target, b: Target): boolean => (a[$.tag] !== tags.lww || timeOf(a) === timeOf(b)) && isSame(a, b)
+
+/** Returns what the edits have written. */
+function editedValues({ doc: old, times }: EditedDoc, former: Doc, last: number): Edited[] {
+  const unlike = [...valuesUnlike(former, old, areAlike), ...valuesUnlike(old, former, areAlike)]
+  const addresses = new Set([...unlike.map(addressOf), ...times.keys()])
   return [...addresses].flatMap((address) => {
     const steps = JSON.parse(address) as Step[]
     const [was, is] = [former, old].map((doc) => valueAt(doc, steps))
     const record = steps.findLast(({ isField }) => !isField)?.name ?? ''
     if (is?.[$.tag] === tags.lww && !is.isBottom())
-      return was && timeOf(was) === timeOf(is) && isSame(was, is)
-        ? []
-        : { steps, record, was, is, timeMicros: timeOf(is) }
+      return was && areAlike(was, is) ? [] : { steps, record, was, is, timeMicros: timeOf(is) }
     if (!is || !(times.has(address) || !isSame(was, is))) return []
     // The records of a list or tree are reverted by their own fields.
     return {
@@ -143,19 +169,4 @@ function applyEdits(old: Doc, former: Doc, { parts, timeMicros: last }: Edits): 
       timeMicros: times.get(address) ?? last,
     }
   })
-}
-
-/** Names each record that the run has made after its source. */
-function outcomeOf({ authors, sources }: Trial, doc: Doc): Outcome {
-  const [made, labels, counts] = [idsBy(authors), new Map<string, string>(), new Map<string, number>()]
-  const values = valuesOf(doc)
-  for (const [id] of values.flatMap((value) => [...addressOf(value).matchAll(made)])) {
-    if (labels.has(id)) continue
-    const source = sources.of(id, 'earlier') ?? ''
-    counts.set(source, (counts.get(source) ?? 0) + 1)
-    labels.set(id, `${source}#${counts.get(source)}`)
-  }
-  const neutral = (text: string): string => text.replace(made, (id) => labels.get(id) ?? '')
-  const entryOf = (register: Target) => [neutral(addressOf(register)), neutral(JSON.stringify(register))] as const
-  return { registers: new Map(values.filter((value) => value[$.tag] === tags.lww).map(entryOf)), neutral }
 }

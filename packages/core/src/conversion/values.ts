@@ -15,27 +15,51 @@ export interface Step {
   readonly isField: boolean
 }
 
-export function stepsTo(container: Container): Step[] {
+function stepTo(container: Container): Step {
   const { parent, step } = container[$.place]
-  if (!parent) return []
-  const name = parent[$.stepName]?.(step) ?? `${step}`
-  return [...stepsTo(parent), { name, tag: container[$.tag], isField: parent[$.tag] === tags.struct }]
+  const name = parent?.[$.stepName]?.(step) ?? `${step}`
+  return { name, tag: container[$.tag], isField: parent?.[$.tag] === tags.struct }
+}
+
+export function stepsTo(container: Container): Step[] {
+  const { parent } = container[$.place]
+  return parent ? [...stepsTo(parent), stepTo(container)] : []
 }
 
 export const addressOf = (container: Container): string => JSON.stringify(stepsTo(container))
 
-export const valueAt = (doc: Doc, steps: readonly Step[]): Target | undefined =>
-  steps.reduce<Target | undefined>(
-    (at, { name, tag }) => (at?.[$.childAt] ? at[$.childAt](name, tag) : at?.[$.find](name, tag)),
-    doc.find([]) as Target,
-  )
+const rootOf = (doc: Doc): Target => doc.find([]) as Target
 
-/** Returns the visible containers that have no others inside. */
-export const valuesOf = (doc: Doc): Target[] => childrenOf(doc.find([]) as Target).flatMap(valuesIn)
+const childAt = (at: Target | undefined, { name, tag }: Step): Target | undefined =>
+  at?.[$.childAt] ? at[$.childAt](name, tag) : at?.[$.find](name, tag)
 
-function valuesIn(container: Target): Target[] {
-  const children = childrenOf(container)
-  return children.length > 0 ? children.flatMap(valuesIn) : [container]
+export const valueAt = (doc: Doc, steps: readonly Step[]): Target | undefined => steps.reduce(childAt, rootOf(doc))
+
+/** Returns the visible containers that have no others inside, unless `other` has one alike at the same address. */
+export function valuesUnlike(doc: Doc, other: Doc, areAlike: (a: Target, b: Target) => boolean): Target[] {
+  const found: Target[] = []
+  const visit = (children: readonly Target[], twin: Target | undefined): void => {
+    for (const child of children) {
+      const [inner, counterpart] = [childrenOf(child), childAt(twin, stepTo(child))]
+      if (inner.length > 0) visit(inner, counterpart)
+      else if (!counterpart || !areAlike(child, counterpart)) found.push(child)
+    }
+  }
+  visit(childrenOf(rootOf(doc)), rootOf(other))
+  return found
+}
+
+/** Returns the ids and keys of all visible records and map values, each before those inside it. */
+export function namesIn(doc: Doc): string[] {
+  const names: string[] = []
+  const visit = (parent: Target): void => {
+    for (const child of childrenOf(parent)) {
+      if (parent[$.tag] !== tags.struct) names.push(stepTo(child).name)
+      visit(child)
+    }
+  }
+  visit(rootOf(doc))
+  return names
 }
 
 export const hasChildren = (container: Target | undefined): boolean => !!container && childrenOf(container).length > 0
