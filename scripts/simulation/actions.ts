@@ -18,6 +18,7 @@ import {
   signOut,
 } from './members.ts'
 import { scheduler } from './runtime/scheduler.ts'
+import { beginOnNewDevice, visitLobby } from './seeds.ts'
 import { shareTicket, TICKETS, writeTicket } from './world/lists.ts'
 import type { Page } from './world/page.ts'
 import type { World } from './world/world.ts'
@@ -88,6 +89,8 @@ export const actions: Readonly<Record<string, Action>> = {
     world.hasMigration = true
     return world.reload(page)
   }),
+  beginOnNewDevice: action(4, ['changedSeed'], beginOnNewDevice),
+  visitLobby: action(1, ['changedSeed'], visitLobby),
   join: action(2, ['turnover'], join),
   loseDevice: action(1, ['turnover'], loseDevice),
   crashPage: action(3, ['pageCrashes'], (world, page) => {

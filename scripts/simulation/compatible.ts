@@ -6,8 +6,6 @@ const incompatible: readonly (readonly Feature[])[] = [
   ['encryption', 'http'],
   ['encryption', 'guarded'],
   ['encryption', 'recreation'],
-  // Only a document that exists can be shared with keys.
-  ['encryption', 'jointCreation'],
 ]
 
 export function areCompatible(present: readonly Feature[]): boolean {

@@ -25,6 +25,8 @@ const PHRASES = [
   'heal httpRead httpCut httpInsert remove insert insert insert passDays insert insert httpInsert heal',
   'heal httpStall httpInsert httpCut insert passDays insert insert insert httpInsert heal',
   "heal addDevice removeDevice insert insert' reconnect",
+  'heal beginOnNewDevice visitLobby',
+  'heal addDevice beginOnNewDevice removeDevice visitLobby',
   "heal expel insert' insert''",
   "heal backUp cut'' expel cut' restore reconnect insert reconnect'' insert'' reload'' cut'' reconnect'",
   "heal backUp cut' deploy insert insert cut cut'' restore reconnect' insert' insert' reconnect",

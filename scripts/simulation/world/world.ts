@@ -96,7 +96,10 @@ export class World {
   open(device: Device, sessionStorage = new WebStorage()): Promise<Page> {
     const { features, network, ledger } = this
     const schema = this.hasMigration ? secondRelease(createSchema()) : createSchema()
-    const version = features.has('changedSeed') && device !== this.owner && device.name !== 'ben' ? 'later' : 'first'
+    // A second tab is of the other release.
+    const isSecond = this.pagesOf(device).some(({ options }) => options.sessionStorage !== sessionStorage)
+    const isLater = (device !== this.owner && device.name !== 'ben') !== isSecond
+    const version = features.has('changedSeed') && isLater ? 'later' : 'first'
     const opening = features.has('seed') ? { seed: seedOf(schema, features, version) } : {}
     return Page.open({ schema, device, sessionStorage, features, network, ledger, id: DOCUMENT, opening })
   }
