@@ -20,8 +20,7 @@ export async function start(world: World): Promise<void> {
   const isOffline = features.has('jointCreation') && !features.has('encryption')
   await (isOffline ? beginOffline(world, devices) : beginAsOwner(world, devices))
   if (features.has('tabs')) world.pages.push(await world.open(world.shared))
-  const isReady = ({ isEditable, doc }: Page) =>
-    isEditable && (isOffline || doc.status.connection === 'live')
+  const isReady = ({ isEditable, doc }: Page) => isEditable && (isOffline || doc.status.connection === 'live')
   await scheduler.until(
     () => world.pages.every(isReady),
     () => world.describe(),
@@ -74,7 +73,8 @@ async function beginAsOwner(world: World, devices: readonly Device[]): Promise<v
     await doc.loaded
     doc.change((root) => (features.has('seed') ? root.json.set(['isCreated'], true) : fill(root, features)))
     const edit = page.edited()
-    for (const place of isEmpty ? world.placesOf(doc.root) : []) ledger.intend(edit, { ...place, marks: [] }, place.marks)
+    for (const place of isEmpty ? world.placesOf(doc.root) : [])
+      ledger.intend(edit, { ...place, marks: [] }, place.marks)
     await doc.saved()
     edit.isSaved = true
   })

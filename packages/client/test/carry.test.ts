@@ -14,6 +14,6 @@ test.each([
   ['is dropped if an update has it in rewritten form', restampChanges([edit], { incarnation: 'stored' }), 0],
 ])('an edit of a blank copy %s', (_, updates, keptCount) => {
   const doc = blank('stored')
-  const { kept, failed } = carry(doc, 'anna', updates, [localChange(edit, 1, 'made')])
+  const { kept, failed } = carry(doc, 'anna', updates, () => [localChange(edit, 1, 'made')])
   expect([doc.toJSON(), kept.length, failed]).toEqual([{ items: ['a'] }, keptCount, []])
 })

@@ -61,7 +61,7 @@ export {
 } from './document/migration-plan.ts'
 export { containerSpec } from './document/registry.ts'
 export { deferRepairs, hasUnknownTypes, lateWritesIn, needsRepair, repair } from './document/repair.ts'
-export { reseederOf } from './document/reseeder.ts'
+export { type Joining, type Reseeded, type Reseeding, reseederOf } from './document/reseeder.ts'
 export { rewriteChange } from './document/restamp.ts'
 export { recordSpec, standInSchema } from './document/schema.ts'
 export { isSnapshot, reservedIn } from './document/snapshot.ts'
@@ -123,6 +123,7 @@ export {
   reinstateList,
   reinstateRegister,
 } from './reinstate.ts'
+export { type SeededHistory, seededHistories } from './reseed/histories.ts'
 export type { MatchedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, fromUnits, isSameHead, sliceRuns, toUnits, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'

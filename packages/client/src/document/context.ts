@@ -1,7 +1,7 @@
 /** State shared by all documents of a client, and the options for creating a replica. */
 
 import type { ActorId, FieldSpecs } from '@joinery/core'
-import type { BareDoc, Converter, Unsent } from '@joinery/core/internal'
+import type { Converter, Joining, Unsent } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers } from '@joinery/sync'
@@ -13,7 +13,7 @@ import type { ConnectionHooks } from '../connection/connection.ts'
 import type { Identity, Session } from '../connection/connections.ts'
 import type { Turn } from '../connection/device-user.ts'
 import type { ServerClock } from '../connection/server-clock.ts'
-import type { CopyOptions } from '../local/local-copy.ts'
+import type { CopyOptions, LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { StashedEdit } from '../local/records.ts'
 import type { DocReplica, OpenStorage, Shelf, Tabs, WriteAhead } from '../local/storage-provider.ts'
@@ -40,8 +40,19 @@ export interface StoredForm {
   read(): Promise<void>
 }
 
+/**
+ * Returns the edits to add to a stored document, which another tab may have begun with another seed.
+ * @param unconverted receives the edits that a migration between the seeds has left out.
+ */
+export type JoinSeeds = <S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  merge: Pick<Joining<S>, 'stored' | 'removed'> & { readonly edits: readonly LocalChange[] },
+  unconverted: StashedEdit[],
+) => readonly LocalChange[]
+
 /** What features tell each other. */
 export interface ContextHooks extends Pick<ConnectionHooks, 'offline'> {
+  readonly joinSeeds?: JoinSeeds
   /** Returns undefined for a plain document. */
   contentCipher?(id: string): ContentCipher | undefined
   /** Set if documents take changes of other devices that the server has not stored. */
@@ -96,11 +107,6 @@ export interface ReplicaOptions<S extends FieldSpecs> extends CopyOptions<S> {
   readonly isBackground?: true
   /** Whether a background replica counts as an opening, which keeps its copy from expiring. */
   readonly isPinned?: boolean
-  /** Set if `schema` is only a stand-in. The replica then sends what is stored, and sets no edits aside. */
-  readonly schemaless?: {
-    /** Throws a `CoreError` to keep a copy that has never been synced from merging with the server's. */
-    beforeMerge(there: Pick<BareDoc, 'incarnation' | 'known'>, pending: readonly LocalChange[]): void
-  }
   /** Set if edits depend on each other in ways that the document does not show, as encrypted ones do. */
   readonly isOpaque?: true
   /** Keeps the copy from being set aside while it returns true, because its content could not be shown then. */

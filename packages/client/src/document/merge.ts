@@ -1,11 +1,11 @@
 /** Builds a replica's state from the stored document, its own unwritten edits, and those that closed pages left. */
 
 import { type ActorId, type FieldSpecs, isSeedActor, openChange } from '@joinery/core'
-import { showsOnlySeed } from '@joinery/core/internal'
+import { type BareDoc, showsOnlySeed } from '@joinery/core/internal'
 import { carry, updatesSince } from '../local/carry.ts'
 import type { LoadedReplica } from '../local/load.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { editIdOf, type LocalChange, localChange } from '../local/pending-changes.ts'
+import { beginsWithSeed, editIdOf, type LocalChange, localChange } from '../local/pending-changes.ts'
 import { isRemoved, type StashedEdit } from '../local/records.ts'
 import { baseOf, type RebuiltState, type ReplicaState } from '../local/replica-state.ts'
 import { isOfNode } from '../local/unsent.ts'
@@ -13,6 +13,7 @@ import { describeEdits } from '../refusals/describe-edits.ts'
 import { earliestBaseOf } from '../refusals/earliest-base.ts'
 import { stateOf } from '../refusals/rebuild.ts'
 import type { StashedEdits } from '../refusals/stashed-edits.ts'
+import type { JoinSeeds } from './context.ts'
 
 const ORPHANED = { code: 'incarnation_mismatch', message: 'depends on state that another tab discarded' } as const
 
@@ -24,6 +25,7 @@ interface MergeOptions {
   /** Whether a subscription has caught up since the edits of closed pages were found. */
   readonly hasWaited: boolean
   readonly node: string
+  readonly joinSeeds: JoinSeeds
 }
 
 interface Merged<S extends FieldSpecs> {
@@ -43,14 +45,10 @@ export function mergeStored<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   refused: StashedEdits<S>,
   loaded: LoadedReplica,
-  { cause, claim, hasWaited, node }: MergeOptions,
+  { cause, claim, hasWaited, node, joinSeeds }: MergeOptions,
 ): Merged<S> {
   const { state: current } = copy
-  // An unwritten replacement is void, but not the edits that were made before and after it.
-  const logged = cause === 'moved' ? current : copy.logged
-  const isUnwritten = (edit: LocalChange) => cause === 'moved' || edit.state === 'made' || copy.ahead.has(edit)
-  const later = current.pending.filter(({ order }) => logged !== current && order > (logged.pending.at(-1)?.order ?? 0))
-  const own = [...logged.pending.filter(isUnwritten), ...later]
+  const { logged, own, later, settled } = unwrittenOf(copy, cause)
   const order = (logged.pending[0] ?? later[0])?.order ?? copy.nextOrder()
   const left = loaded.leftBehind.map((bytes) => localChange(bytes, copy.nextOrder(), 'made'))
   const stashedIds = new Set([...loaded.stashed, ...refused.edits].map(({ id }) => id))
@@ -64,6 +62,9 @@ export function mergeStored<S extends FieldSpecs>(
 
   const isContinued = (cause !== 'replaced' || loaded.head) && !showsOnlySeed(logged.doc)
   const origin = edits[0] && openChange(edits[0].bytes).header.incarnation
+  const unconverted: StashedEdit[] = []
+  const onOneSeed = (edits: readonly LocalChange[]) => (stored: BareDoc<S>) =>
+    joinSeeds(copy, { stored, edits, removed: loaded.found?.removed ?? {} }, unconverted)
   const { updates, kept, failed } = carryAll()
   function carryAll(): ReturnType<typeof carry> {
     if (!isContinued && edits.length + loaded.importedUpdates.length === 0) return { updates: [], kept: [], failed: [] }
@@ -73,14 +74,16 @@ export function mergeStored<S extends FieldSpecs>(
     // Without enough history the base includes pending edits, which another tab's replacement may have removed.
     const base = () => (cause === 'replaced' ? (baseOf(logged) ?? []) : earliestBaseOf(logged))
     const received = isContinued ? (updatesSince(logged, scratch.version()) ?? base()) : []
-    return carry(scratch, node, [...received, ...loaded.importedUpdates], edits)
+    return carry(scratch, node, [...received, ...loaded.importedUpdates], onOneSeed(edits))
   }
 
+  const lost = new Set(failed.map(editIdOf))
   const parts = [...loaded.parts, ...updates, ...kept.map(({ bytes }) => bytes)]
   const [id, last] = claim ? [claim, 0] : [logged.actor.id, logged.doc.known(logged.actor.id)]
   const claimed = copy.load(parts, copy.drawActor(id))
   // Dots are never used twice. A replacement without content may be followed by the actor's changes from the server.
-  const isComplete = claimed.known(id) >= last && !failed.some(({ actor }) => actor === id)
+  const isGone = (edit: LocalChange) => edit.actor === id && (claimed.known(id) < edit.last || lost.has(editIdOf(edit)))
+  const isComplete = claimed.known(id) >= last && !edits.some(isGone)
   // An actor that was drawn before the storage had told the device's id may be of another node.
   const doc = isComplete && isOfNode(id, node) ? claimed : copy.load(parts, copy.drawActor())
 
@@ -90,11 +93,12 @@ export function mergeStored<S extends FieldSpecs>(
   state.position = loaded.position
   if (cause !== 'replaced' && state.pending.length > 0) state.refusal = logged.refusal
 
-  const isAdopted = failed.length > 0 && !state.synced && current.doc.incarnation !== logged.doc.incarnation
-  const replacement = isAdopted && adoptAgain(copy, state, node, [...state.pending, ...failed])
-  if (replacement) return { state, replacement, updates, stashed: [], waiting: false, settled: [...own, ...left] }
+  const isAdopted = failed.length > 0 && !state.synced && current.doc.incarnation !== copy.logged.doc.incarnation
+  const added = [...written, ...edits].filter(({ actor, last }) => copy.logged.doc.known(actor) < last)
+  const replacement = isAdopted && adoptAgain(copy, state, node, onOneSeed(added))
+  if (replacement)
+    return { state, replacement, updates, stashed: unconverted, waiting: false, settled: [...settled, ...left] }
 
-  const lost = new Set(failed.map(editIdOf))
   const orphans = failed.filter((edit) => !ownIds.has(editIdOf(edit)) && !isSeedActor(edit.actor))
   // Edits that are still without their dependencies after the server has sent everything will never get them.
   const isFinal = hasWaited && cause === 'diverged' && (current.remote?.state === 'live' || current.refusal)
@@ -106,14 +110,40 @@ export function mergeStored<S extends FieldSpecs>(
   ]
   const stashed =
     lost.size > 0 ? described().flatMap((edit) => (lost.has(edit.id) ? { ...edit, ...ORPHANED } : [])) : []
-  const held = new Set(waiting ? orphans : [])
+  // A seed stays for the edits that wait, and for those of an open tab.
+  const keepsSeeds = waiting || left.every(({ actor }) => isSeedActor(actor) && doc.known(actor) === 0)
+  const held = new Set(waiting ? orphans.map(editIdOf) : [])
+  const isHeld = (edit: LocalChange) => held.has(editIdOf(edit)) || (keepsSeeds && isSeedActor(edit.actor))
   return {
     state,
     updates,
-    stashed,
+    stashed: [...stashed, ...unconverted],
     waiting,
-    settled: [...own, ...left.filter((edit) => !held.has(edit))],
+    settled: [...settled, ...left.filter((edit) => !isHeld(edit))],
   }
+}
+
+interface Unwritten<S extends FieldSpecs> {
+  /** The state that the edits continue. */
+  readonly logged: ReplicaState<S>
+  readonly own: readonly LocalChange[]
+  /** Those of `own` that were made after a void replacement. */
+  readonly later: readonly LocalChange[]
+  /** `own`, and the edits that they replace. */
+  readonly settled: readonly LocalChange[]
+}
+
+function unwrittenOf<S extends FieldSpecs>(copy: LocalCopy<S>, cause: MergeOptions['cause']): Unwritten<S> {
+  const { state: current } = copy
+  const isUnwritten = (edit: LocalChange) => cause === 'moved' || edit.state === 'made' || copy.ahead.has(edit)
+  const before = copy.logged.pending
+  // An unwritten replacement is void, but not the edits that were made before and after it. One that has moved edits to
+  // the server's seed stands if no other tab can have them.
+  const stands = cause === 'moved' || (current.synced && beginsWithSeed(before) && before.every(isUnwritten))
+  const logged = stands ? current : copy.logged
+  const later = current.pending.filter(({ order }) => logged !== current && order > (logged.pending.at(-1)?.order ?? 0))
+  const own = [...logged.pending.filter(isUnwritten), ...later]
+  return { logged, own, later, settled: [...(stands ? before : []), ...own] }
 }
 
 /**
@@ -124,13 +154,12 @@ function adoptAgain<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   { actor }: ReplicaState<S>,
   node: string,
-  edits: readonly LocalChange[],
+  added: (doc: BareDoc<S>) => readonly LocalChange[],
 ): RebuiltState<S> | undefined {
-  const { state: adopted, logged } = copy
+  const { state: adopted } = copy
   const base = baseOf(adopted)
   if (!base?.length) return undefined
   const pending = adopted.pending.map(({ bytes, order }) => localChange(bytes, order, 'made'))
-  const added = edits.filter(({ actor, last }) => logged.doc.known(actor) < last)
   const { kept, failed } = carry(stateOf(copy, copy.drawActor(), base, pending).doc, node, [], added)
   const renumbered = kept.map(({ bytes }) => localChange(bytes, copy.nextOrder(), 'made'))
   return failed.length > 0 ? undefined : stateOf(copy, actor, base, [...pending, ...renumbered])

@@ -1,5 +1,6 @@
 /** Keeps a replica and its stored document in step, while other tabs write to that document too. */
 import type { FieldSpecs } from '@joinery/core'
+import { builtIn } from '../common/features.ts'
 import { refusedError } from '../common/refused-error.ts'
 import type { DocumentTabs } from '../local/document-tabs.ts'
 import { isEpochCurrent, retireActors } from '../local/epoch.ts'
@@ -184,6 +185,7 @@ export class Persistence<S extends FieldSpecs> {
       claim: mayContinue ? claim : undefined,
       hasWaited: this.leftBehind === 'due',
       node: context.nodeId,
+      joinSeeds: builtIn(context.features, 'joinSeeds'),
     })
     const stored = new StoredDocument(store, scope, id, loaded)
     this.#stored = stored

@@ -29,7 +29,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #copy: LocalCopy<S>
   readonly #stashed: StashedEdits<S>
   readonly #subscription: Subscription<S>
-  readonly #parts: ReplicaParts<S>
+  /** @internal */
+  readonly parts: ReplicaParts<S>
   readonly #reactions: Reactions<S>
   #persistence: Persistence<S> | undefined
   #held: string | undefined
@@ -66,15 +67,15 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       onAccess: (access) => this.#reactions.onAccess(access),
     })
     const { onStatus } = options
-    this.#parts = {
+    this.parts = {
       copy: this.#copy,
       stashed: this.#stashed,
       subscription: this.#subscription,
       onStatus,
     }
-    this.#reactions = new Reactions(options, this.#parts, this)
-    this.recovery = builtIn(features, 'recovery')(this.#parts, options.context)
-    this.#copy.extension = hookOf(features, 'extend')?.(options, this.#parts)
+    this.#reactions = new Reactions(options, this.parts, this)
+    this.recovery = builtIn(features, 'recovery')(this.parts, options.context)
+    this.#copy.extension = hookOf(features, 'extend')?.(options, this.parts)
     this.loaded = this.#load()
   }
 
@@ -272,7 +273,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   #persist(storage: OpenStorage): Persistence<S> {
-    return new Persistence(this.#options, storage, this.#parts, {
+    return new Persistence(this.#options, storage, this.parts, {
       onMerged: () => this.isReady && this.#subscribe(),
       onDelivered: () => this.state.remote?.refusal && this.#reactions.retrySoon(),
     })

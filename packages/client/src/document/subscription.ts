@@ -214,7 +214,7 @@ export class Subscription<S extends FieldSpecs> {
   #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): BareDoc<S> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
-    this.#options.schemaless?.beforeMerge(there, this.#copy.state.pending)
+    this.#options.schemaless?.beforeMerge?.(there, this.#copy.state.pending)
     // Rebase the local changes, as if they had been made concurrently with the server's content.
     const { features, stashed } = this.#parts
     const all = forIncarnation(this.#copy.state.pending, there.incarnation)

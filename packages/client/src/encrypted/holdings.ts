@@ -66,8 +66,15 @@ export async function visit<T>(holdings: Holdings, id: string, task: (replica: V
   }
   requireConnection()
   const open = [...parts.documents.living].findLast((each) => each.id === id && parts.documents.isOpen(id))
-  const schemaless = { beforeMerge() {} }
-  const options = { id, context, schema: standInSchema(), type: 'doc', types: undefined, seed: undefined, schemaless }
+  const options = {
+    id,
+    context,
+    schema: standInSchema(),
+    type: 'doc',
+    types: undefined,
+    seed: undefined,
+    schemaless: {},
+  }
   const done = await (open ? attempt(open.replica) : outboxOf(parts).background.run(options, isConnected, attempt))
   return done ? done.result : visit(holdings, id, task)
 }

@@ -93,7 +93,7 @@ class Pass {
       type,
       types: undefined,
       seed: undefined,
-      schemaless: { beforeMerge() {} },
+      schemaless: {},
     }
     // The outbox subscribes to the documents that have unsent edits.
     const isWanted = (): boolean => this.isCurrent && !entries.get(id)?.pending

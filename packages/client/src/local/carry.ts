@@ -46,12 +46,13 @@ interface Carried {
 /**
  * Applies updates and edits to a scratch copy of the stored document. Another tab may have rewritten the predecessors
  * of an edit, for another incarnation or a corrected clock, so each edit is linked to its predecessor again.
+ * @param editsFor returns the edits for the document once it has the updates.
  */
 export function carry<S extends FieldSpecs>(
   doc: BareDoc<S>,
   node: string,
   offered: readonly Uint8Array[],
-  edits: readonly LocalChange[],
+  editsFor: (doc: BareDoc<S>) => readonly LocalChange[],
 ): Carried {
   const stored = new VersionVector(doc.version().entries())
   const updates = offered.filter((update) => isAccepted(() => doc.apply(update)))
@@ -68,7 +69,7 @@ export function carry<S extends FieldSpecs>(
     kept.set(nameOf(edit), localChange(bytes, edit.order, 'made'))
     return false
   }
-  let failed = edits
+  let failed = editsFor(doc)
   for (let count = Infinity; failed.length < count; failed = failed.filter(fails)) count = failed.length
   return {
     // Updates that all wait for their dependencies do not make a document.

@@ -34,7 +34,7 @@ import type { DocumentTabs } from './document-tabs.ts'
 import type { ReplicaExtension } from './extension.ts'
 import type { LogWriter } from './log-writer.ts'
 import { mayWrite } from './may-write.ts'
-import { isStandIn, type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
+import { beginsWithSeed, isStandIn, type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import type { DocFacts, StashedEdit } from './records.ts'
 import { makeRepair } from './repairs.ts'
 import { baseSnapshotOf, type RebuiltState, type ReplicaState } from './replica-state.ts'
@@ -63,8 +63,11 @@ export interface CopyOptions<S extends FieldSpecs> {
   readonly seed: Seed | undefined
   /** Appended to the incarnation id of a locally created document, to mark the migrations that it can skip. */
   readonly incarnationSuffix?: string
-  /** Set if `schema` is only a stand-in. */
-  readonly schemaless?: object
+  /** Set if `schema` is only a stand-in. The replica then sends what is stored, and sets no edits aside. */
+  readonly schemaless?: {
+    /** Throws a `CoreError` to keep changes that may have another seed from merging with a stored document. */
+    beforeMerge?(there: Pick<BareDoc, 'version'>, changes: readonly Pick<LocalChange, 'actor'>[]): void
+  }
   readonly context: CopyContext
   /** @param gone local changes that the new state no longer contains. */
   readonly onChange: (event: LiveDocEvent, gone?: readonly LocalChange[]) => void
@@ -92,6 +95,7 @@ export class LocalCopy<S extends FieldSpecs> {
   #scope = ''
   /** The state that the stored log describes. It is an earlier one while a replacement is being written. */
   declare logged: ReplicaState<S>
+  #seeded: readonly LocalChange[] = []
   /** Adds the next change to the pending ones, although it was made elsewhere. See `take`. */
   declare taking?: ((record: ChangeRecord) => void) | undefined
   #made = 0
@@ -124,6 +128,11 @@ export class LocalCopy<S extends FieldSpecs> {
     if (this.extension) return this.extension.own
     const { pending } = this.state
     return this.log?.record.provisional ? pending.filter((change) => !this.isProvisional(change)) : pending
+  }
+
+  /** The last pending changes in the log that began with a seed. Edits of other tabs may still depend on them. */
+  get seeded(): readonly LocalChange[] {
+    return beginsWithSeed(this.logged.pending) ? this.logged.pending : this.#seeded
   }
 
   /** In a storage that has never had provisional changes, those of other nodes were copied or imported. */
@@ -167,6 +176,10 @@ export class LocalCopy<S extends FieldSpecs> {
 
   get types(): CopyOptions<S>['types'] {
     return this.#options.types
+  }
+
+  get schemaless(): CopyOptions<S>['schemaless'] {
+    return this.#options.schemaless
   }
 
   drawName(): string {
@@ -351,6 +364,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   #onLogged(state: ReplicaState<S>): void {
     const before = this.logged
+    this.#seeded = this.seeded
     this.logged = state
     this.ahead.clear()
     this.observer?.replaced(state, before)

@@ -1,9 +1,8 @@
 /** Sends the stored edits of one closed document, through an ordinary replica. */
-import { CoreError, type FieldSpecs, type Schema } from '@joinery/core'
+import { CoreError, type FieldSpecs, isSeedActor, type Schema } from '@joinery/core'
 import { type Converter, schemaFor, standInSchema, usesMigrations } from '@joinery/core/internal'
 import type { Listeners } from '../common/listeners.ts'
 import type { ReplicaOptions } from '../document/context.ts'
-import { splitSeed } from '../local/pending-changes.ts'
 import type { DocReplica } from '../local/storage-provider.ts'
 import { converterOf, migratingOptions } from '../migrations/migrations.ts'
 import type { Background } from './background.ts'
@@ -25,11 +24,12 @@ export async function deliver(background: Background, delivery: Delivery): Promi
   let failure: Outcome = 'refused'
   const schemaless: ReplicaOptions<FieldSpecs>['schemaless'] = {
     // Only the application's seed can move edits to another seed. Sending both seeds would double content.
-    beforeMerge(there, pending) {
-      const [[seed]] = splitSeed(pending)
-      if (!seed || there.known(seed.actor) >= seed.last) return
+    beforeMerge(there, changes) {
+      const version = there.version()
+      const seeds = new Set(changes.flatMap(({ actor }) => (isSeedActor(actor) && !version.get(actor) ? actor : [])))
+      if (seeds.size <= (version.size > 0 ? 0 : 1)) return
       failure = 'needs-handle'
-      throw new CoreError('CORE_FORMAT_UNSUPPORTED', 'the server has the document with another seed')
+      throw new CoreError('CORE_FORMAT_UNSUPPORTED', 'the document has another seed')
     },
   }
   const shape = options ?? (type && { schema: standInSchema(), type, types: undefined, seed: undefined, schemaless })
@@ -37,10 +37,8 @@ export async function deliver(background: Background, delivery: Delivery): Promi
   let convert: Converter | undefined
   let schema: Schema | undefined
   const all = { ...shape, id, context }
-  const outcome = await background.run(
-    { ...all, convert: (obstacle) => convert?.(obstacle) },
-    isWanted,
-    async (replica, until) => {
+  const outcome = await background
+    .run({ ...all, convert: (obstacle) => convert?.(obstacle) }, isWanted, async (replica, until) => {
       convert = converterOf(all, replica)
       await until(() => replica.isLive || replica.refusal)
       try {
@@ -51,8 +49,8 @@ export async function deliver(background: Background, delivery: Delivery): Promi
       }
       if (usesMigrations && !options && replica.refusal?.code === 'outdated') schema = schemaFor(replica.doc)
       return replica.refusal ? failure : 'attempted'
-    },
-  )
+    })
+    .catch((error: unknown) => (failure === 'needs-handle' ? failure : Promise.reject(error)))
   if (!outcome || !schema) return outcome
   return deliver(background, {
     ...delivery,

@@ -1,13 +1,13 @@
 /** Corrects the timestamps of pending changes that were made while the device clock was wrong. */
 import type { FieldSpecs } from '@joinery/core'
 import { isSeedActor, restampChanges } from '@joinery/core'
-import { historyParts, isSnapshot, latestMicrosOf, unbundled, wholeParts } from '@joinery/core/internal'
+import { latestMicrosOf } from '@joinery/core/internal'
 import type { ClientContext } from '../document/context.ts'
 import type { Recovery, ReplicaParts } from '../document/replica-hooks.ts'
-import { updatesSince } from '../local/carry.ts'
+import { baseIn } from '../local/base-in-log.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { type LocalChange, localChange, nameOf } from '../local/pending-changes.ts'
-import { baseOf, type RebuiltState, storedVersion } from '../local/replica-state.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+import type { RebuiltState } from '../local/replica-state.ts'
 import { restamped } from '../local/restamp.ts'
 import { stateOf } from '../refusals/rebuild.ts'
 
@@ -40,23 +40,6 @@ export function retimed(
   return restamped(changes, (each) => restampChanges(each, { timeMicros }))
 }
 
-/** Finds the document without its pending changes in a log that has them apart from its snapshots. */
-function baseIn<S extends FieldSpecs>(
-  copy: LocalCopy<S>,
-  log: readonly Uint8Array[],
-): readonly Uint8Array[] | undefined {
-  const { state } = copy
-  const load = (parts: readonly Uint8Array[]) => copy.load(parts, copy.drawActor(), state.doc.incarnation)
-  const pending = new Set(state.pending.map(nameOf))
-  const isSaved = (bytes: Uint8Array): boolean =>
-    isSnapshot(bytes) || !pending.has(nameOf(localChange(bytes, 0, 'made')))
-  const parts = [...log, ...(updatesSince(state, load(log).version()) ?? [])]
-  const doc = load(parts.flatMap(unbundled).filter(isSaved))
-  const stored = storedVersion(state)
-  const isExact = [...state.doc.version().entries()].every(([id]) => doc.known(id) === stored.get(id))
-  return isExact ? wholeParts(doc) : undefined
-}
-
 /**
  * Returns the state with corrected timestamps on its pending edits, or undefined if the history is too short.
  * @param offsetMicros the clock correction, if known.
@@ -67,7 +50,7 @@ function retimedState<S extends FieldSpecs>(
   log?: readonly Uint8Array[],
 ): RebuiltState<S> | undefined {
   const { state } = copy
-  const base = baseOf(state) ?? baseIn(copy, log ?? historyParts(state.doc))
+  const base = baseIn(copy, log)
   if (base === undefined) return undefined
   const actor = copy.drawActor(state.actor.id)
   // The edits must still win against what their author had seen, even if that is dated in the future.

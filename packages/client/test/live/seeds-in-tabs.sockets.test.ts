@@ -1,5 +1,5 @@
 /** Tabs that open a document with a seed, and leave again at any moment. */
-import { defineSchema, defineSeed, list } from '@joinery/core'
+import { defineSchema, defineSeed, list, struct, text } from '@joinery/core'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
@@ -88,14 +88,48 @@ it('gives way to what the server has, in every tab', async () => {
   await until(() => [one, two].every((each) => sorted(each.doc).join() === 'Ideas,Plans'), 'what is there')
 })
 
-it('of two releases of the application, in two tabs, is there with each edit that builds on it', async () => {
+const extended = defineSeed(schema, ({ columns }) => columns.push('To do', 'Done', 'Ideas'))
+
+it('is kept once if two tabs of different releases edit theirs at the same moment', async () => {
   line.cut()
-  const [one, two] = [await tab(), await tab(later)]
-  two.doc.change(({ columns }) => columns.push('from two'))
+  const [one, two] = [await tab(), await tab(extended)]
   one.doc.change(({ columns }) => columns.push('from one'))
+  two.doc.change(({ columns }) => columns.insert(1, 'from two'))
+  const all = ['To do', 'from two', 'Done', 'from one']
+  for (const { doc } of [one, two]) await expect.poll(() => doc.toJSON().columns).toEqual(all)
   line.restore()
   await Promise.all([one.doc.saved(), two.doc.saved()])
-  const all = ['Done', 'Ideas', 'To do', 'from one', 'from two']
-  await until(() => [one, two].every((each) => sorted(each.doc).join() === all.join()), 'the same in both')
-  expect(await atServer()).toEqual(all)
+  expect(await atServer()).toEqual(all.toSorted())
+})
+
+it('is added whole, like that of another device, if the two have nothing in common', async () => {
+  const cards = defineSchema({ cards: list(struct({ name: text() })) })
+  const [one, two] = [['plan'], ['idea', 'bug']].map((names) => {
+    const seed = defineSeed(cards, (root) => names.forEach((name) => void root.cards.create({ name })))
+    return origin.openTab({ url: line.url }).open('cards', cards, { seed })
+  })
+  await Promise.all([one.ready, two.ready])
+  for (const doc of [one, two]) doc.change((root) => root.cards.get(0).name.append('s'))
+  await Promise.all([one.saved(), two.saved()])
+  const namesIn = (doc) => doc.toJSON().cards.map(({ name }) => name)
+  for (const doc of [one, two]) await expect.poll(() => namesIn(doc).sort()).toEqual(['bug', 'ideas', 'plans'])
+})
+
+it('takes along an edit that continues those which another tab has just moved to the stored seed', async () => {
+  const other = client(line.url, 'other').open('board', schema, { seed: extended })
+  await other.ready
+  other.change(({ columns }) => columns.push('Plans'))
+  await other.saved()
+  line.cut()
+  const one = await tab()
+  one.doc.change(({ columns }) => columns.insert(1, 'first'))
+  await one.doc.durable()
+  const two = origin.openTab({ misses: () => true }).open('board', schema, { seed })
+  await two.ready
+  line.restore()
+  await one.doc.saved()
+  two.change(({ columns }) => columns.insert(2, 'second'))
+  for (const doc of [two, other])
+    await expect.poll(() => doc.toJSON().columns).toEqual(['To do', 'first', 'second', 'Done', 'Ideas', 'Plans'])
+  expect(two.refused.list).toEqual([])
 })

@@ -1,6 +1,7 @@
 /** Reapplies edits to flags, registers, counters and sets. */
 import type { JsonValue } from '../codec/json.ts'
 import * as $ from './members.ts'
+import type { Register } from './registers/register.ts'
 import type { Repeater } from './repetition.ts'
 import * as tags from './tags.ts'
 
@@ -14,11 +15,22 @@ export const repeatLww: Repeater = (was, is, to, { merging, writes, ids }) => {
   else if (to.value !== undefined) to.set(null)
 }
 
-export const repeatMultiValue: Repeater = (_was, is, to, { ids }) => {
-  // A single edit leaves at most one value in the register.
-  const [value] = ids.renamed(is.toJSON()) as JsonValue[]
-  if (value === undefined) to.observedReset()
-  else to.set(value)
+export const repeatMultiValue: Repeater = (was, is, to, { ids }) => {
+  const values = ids.renamed(is.toJSON()) as JsonValue[]
+  const old = textsOf(ids.renamed(was?.toJSON() ?? []) as JsonValue[])
+  const value = values.find((each) => !old.has(JSON.stringify(each))) ?? values[0]
+  if (value === undefined) return to.observedReset()
+  // An edit writes one value. The others are from concurrent edits, which the same actor may have repeated.
+  const others = textsOf(values.filter((each) => each !== value))
+  const kept = (to as unknown as Register).state.live().filter((write) => others.has(JSON.stringify(write.value)))
+  const { site } = to[$.place]
+  const { observes } = site
+  if (kept.length > 0) site.observes = (dot) => !kept.some((write) => write.dot === dot) && (observes?.(dot) ?? true)
+  try {
+    to.set(value)
+  } finally {
+    site.observes = observes
+  }
 }
 
 export const repeatCount: Repeater = (was, is, to) => {

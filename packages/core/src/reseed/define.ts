@@ -3,8 +3,9 @@ import type { NoPromise } from '../document/no-promise.ts'
 import { RESEED } from '../document/reseeder.ts'
 import type { FieldSpecs, Fields, Schema } from '../document/schema.ts'
 import { makeSeed, type Seed } from '../document/seed.ts'
+import { joinSeeds } from './join.ts'
 import { lateSeed } from './late-seed.ts'
-import { reseed } from './reseed.ts'
+import { reseed, resume } from './reseed.ts'
 
 /**
  * Defines the initial content of documents. If a device edits a document that the server turns out to have with another
@@ -16,5 +17,5 @@ export function defineSeed<S extends FieldSpecs, R>(
   fill: (root: Fields<S>) => R & NoPromise<R>,
 ): Seed<S> {
   const seed = makeSeed<S, R>(schema, fill)
-  return Object.assign(seed, { [RESEED]: reseed, [PLAN]: lateSeed(seed) })
+  return Object.assign(seed, { [RESEED]: { reseed, resume, join: joinSeeds }, [PLAN]: lateSeed(seed) })
 }

@@ -71,7 +71,8 @@ test.each([
   for (const name of ['ann', 'ben']) {
     const load = (parts) => Doc.load(parts, { schema, actor: testActor(`${name} again`) })
     const edit = Doc.load([seed], { schema, actor: testActor(name) }).change(vote)
-    for (const change of reseed({ history: [seed, edit], schema, load, base }).changes) backEnd.apply(change)
+    for (const change of reseed({ history: [seed, edit], schema, node: name, load, base }).changes)
+      backEnd.apply(change)
   }
   expect(backEnd.toJSON().cards).toEqual([{ name: 'one' }, { name: 'two', votes: 2 }, { name: 'three' }])
 })

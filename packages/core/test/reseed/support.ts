@@ -22,7 +22,13 @@ export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginn
     return [seed, ...changes]
   }
   const [base, history] = [load(historyOf(stored, 'ben')).snapshot(), historyOf(own, 'ann')]
-  const { changes, failed = [] } = reseed({ history, schema, load, base: [base] })
+  const { changes, failed = [] } = reseed({
+    history,
+    schema,
+    node: 'again',
+    load: (parts) => load(parts),
+    base: [base],
+  })
   const merged = load([base, ...changes], 'another')
   return { merged, failed, own: load(history), stored: load([base]) }
 }

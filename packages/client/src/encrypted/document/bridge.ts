@@ -14,6 +14,7 @@ import { type CarrierFields, carrierSchema } from '../content/carrier.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
 import { isOffline } from '../request-failures.ts'
+import { Rivals } from '../seeds/rivals.ts'
 import type { EncryptionState } from '../types.ts'
 import { hasProvisional } from '../unconfirmed/additions.ts'
 import { Unconfirmed } from '../unconfirmed/unconfirmed.ts'
@@ -28,6 +29,7 @@ import { Passes } from './passes.ts'
 import { Plaintext } from './plaintext.ts'
 import { Refusals } from './refusals.ts'
 import { Salvage } from './salvage.ts'
+import { Stranded } from './stranded.ts'
 
 /** Work that needs the history, and so precedes compaction. */
 export interface Repairs {
@@ -54,6 +56,8 @@ export class Bridge<S extends FieldSpecs> {
   readonly edits: Edits<S>
   readonly compactor: Compactor<S> = new Compactor(this)
   readonly salvage: Salvage<S> = new Salvage(this)
+  readonly rivals: Rivals<S> = new Rivals(this)
+  readonly stranded: Stranded<S> = new Stranded(this)
   readonly repairer: Repairs
   readonly refusals: Refusals<S> = new Refusals(this)
   /** Set if the client takes provisional changes. */
@@ -218,7 +222,7 @@ export class Bridge<S extends FieldSpecs> {
     const { isLive, refusal, held, access } = this.carrier
     if (this.isClosed || !isLive || refusal || held || (access && !mayWrite(access))) return false
     if (this.options.schemaless && !this.#isExpiring) return false
-    if (this.dispatch.draftSealer || this.inbox.drafts.size > 0) return false
+    if (this.dispatch.draftSealer || this.inbox.drafts.size > 0 || this.rivals.exist) return false
     return this.state === 'ready' && this.membership?.self?.role !== 'reader' && !this.outbox.isHeld
   }
 
@@ -299,9 +303,14 @@ export class Bridge<S extends FieldSpecs> {
   }
 
   #onCarrierEvent(event: LiveDocEvent): void {
-    // A held edit would not survive a crash of the page, so a reset that keeps every envelope holds none.
-    if (event.origin === 'reset' && this.passes.isStarted && !this.inbox.isWithin(this.carrier.doc))
-      this.outbox.isHeld = true
+    const { origin, change } = event
+    const gone = origin === 'reset' && this.passes.isStarted ? this.inbox.missingIn(this.carrier.doc) : []
+    // An unsealed edit would not survive a crash of the page, so a reset that keeps every envelope holds none.
+    if (gone.length > 0) this.outbox.hold(gone.every(({ id }) => this.inbox.unsent.has(id)))
+    if (origin !== 'local' && change?.node === this.options.context.nodeId) {
+      this.dispatch.pause()
+      this.intake.noteOtherTab()
+    }
     this.inbox.note(event)
     this.passes.readSoon()
   }

@@ -16,16 +16,17 @@ import { isAccepted, type Opened } from '../content/inspect.ts'
 import { digest } from '../crypto/symmetric.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
+import type { Unmerged } from '../seeds/repeat.ts'
+import type { Rivals } from '../seeds/rivals.ts'
 import type { EncryptionState } from '../types.ts'
 import type { Inbox } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
-import type { Unmerged } from './reseed.ts'
 
 interface DispatchParts<S extends FieldSpecs> {
   readonly keyring: Keyring
   readonly carrier: DocReplica<CarrierFields>
   readonly inbox: Inbox
-  readonly intake: { readonly unmerged: Unmerged<S> | undefined }
+  readonly rivals: Pick<Rivals<S>, 'exist' | 'needsSeed' | 'unmerged'>
   readonly outbox: Outbox
   readonly membership: Membership | undefined
   readonly state: EncryptionState
@@ -57,7 +58,9 @@ export class Dispatch<S extends FieldSpecs> {
 
   /** Whether unsent edits need a decision or a key that only a person can provide. */
   get isBlocked(): boolean {
-    return this.#progress === 'current' && (this.#isShutOut || (this.#bridge.state !== 'ready' && this.#hasDrafts))
+    const { rivals, state } = this.#bridge
+    const isWaiting = state === 'ready' ? rivals.needsSeed : this.#hasDrafts || rivals.exist
+    return this.#progress === 'current' && (this.#isShutOut || isWaiting)
   }
 
   /**
@@ -75,27 +78,32 @@ export class Dispatch<S extends FieldSpecs> {
     return isOwner && membership.needsRenewal && keyring.state === 'ready' ? membership.ownSealer : undefined
   }
 
-  /** The stored document, if the carrier is refused because the drafts wait for a migration. */
+  /** The stored document, if the carrier is refused because the edits wait for a migration. */
   get obstacle(): BareDoc<S> | undefined {
     return this.#unmerged?.refusal === this.#bridge.carrier.state?.remote?.refusal ? this.#unmerged?.stored : undefined
   }
 
+  /** Called when another tab has added envelopes. They are read before they are sent, as they may have a rival seed. */
+  pause(): void {
+    this.#progress = 'behind'
+  }
+
   /** Called when the carrier or the document may have changed. */
   update(): void {
-    const { carrier, intake, isClosed } = this.#bridge
+    const { carrier, rivals, isClosed } = this.#bridge
     if (isClosed) return
     if (!carrier.isLive) this.#progress = 'behind'
     else if (this.#progress === 'behind') this.#catchUp()
     if (this.#progress !== 'current') return
-    if (intake.unmerged) this.#refuse(intake.unmerged)
-    else this.#sealAgain()
+    if (rivals.unmerged) this.#refuse(rivals.unmerged)
+    else if (!rivals.exist) this.#sealAgain()
     if (!this.#wasRefused || !this.#isOpen) return
     this.#wasRefused = false
     carrier.state?.remote?.send()
   }
 
   get #isOpen(): boolean {
-    return this.#progress === 'current' && !this.#isShutOut && !this.#hasDrafts
+    return this.#progress === 'current' && !this.#isShutOut && !this.#hasDrafts && !this.#bridge.rivals.exist
   }
 
   /** A device without keys has been removed, or cannot tell its drafts. One that a reset has left behind still can. */

@@ -19,7 +19,7 @@ interface EditParts<S extends FieldSpecs> {
 
 export class Edits<S extends FieldSpecs> {
   readonly authors: WeakMap<Part, string | undefined> = new WeakMap()
-  /** The initial content, which is sent with the first edit. */
+  /** The initial content, which is sent with the first edit, or when the document is shared. */
   seed: Seed | undefined
   readonly #bridge: EditParts<S>
 
@@ -33,12 +33,18 @@ export class Edits<S extends FieldSpecs> {
     if (this.#bridge.state === 'ready') this.#bridge.plaintext.showSeed(seed)
   }
 
+  /** Makes the seed part of the document, if that shows nothing else. */
+  sendSeed(): void {
+    const { outbox, plaintext } = this.#bridge
+    if (!plaintext.isBlank || !this.seed || plaintext.known(this.seed.actor) === 0) return
+    plaintext.isBlank = false
+    outbox.add(readChangeRecord(this.seed.change(INCARNATION)))
+  }
+
   note({ origin, header, record, patches }: DocEvent, source: Part | undefined): void {
     const { changed, keyring, options, outbox, plaintext } = this.#bridge
     if (origin === 'local' && record !== undefined) {
-      const seed = this.seed
-      if (plaintext.isBlank && seed && plaintext.known(seed.actor) > 0)
-        outbox.add(readChangeRecord(seed.change(INCARNATION)))
+      this.sendSeed()
       plaintext.isBlank = false
       outbox.add(record)
     }

@@ -1,6 +1,6 @@
 /** Tracks what has changed in a carrier, and opens its key log and envelopes. */
 
-import { type ChangeRecord, CoreError, type JsonValue, openSnapshot, replicaOf } from '@joinery/core'
+import { type ChangeRecord, CoreError, isSeedActor, type JsonValue, openSnapshot, replicaOf } from '@joinery/core'
 import type { BareDoc } from '@joinery/core/internal'
 import { randomBytes } from '@noble/hashes/utils.js'
 import type { LocalChange } from '../../local/pending-changes.ts'
@@ -50,6 +50,8 @@ export class Inbox {
   readonly unsent: Set<string> = new Set()
   /** Those of `unsent` that are under the person's own key, although the document has a key log. */
   readonly drafts: Set<string> = new Set()
+  /** The accepted envelopes that have the change of a seed. */
+  readonly seeded: Set<string> = new Set()
   decision: Decision | undefined
   state: EncryptionState = 'loading'
   readonly #keyring: Keyring
@@ -87,9 +89,9 @@ export class Inbox {
     return parts.flatMap((part) => (part?.kind === 'changes' ? part.records : []))
   }
 
-  /** Whether a carrier has all envelopes that were read. */
-  isWithin({ root }: CarrierDoc): boolean {
-    return this.envelopes.values().every(({ id, text }) => envelopeAt(root, id) === text)
+  /** Returns the envelopes that were read, and that a carrier lacks. */
+  missingIn({ root }: CarrierDoc): Inspected[] {
+    return [...this.envelopes.values().filter(({ id, text }) => envelopeAt(root, id) !== text)]
   }
 
   count(verdict: Inspected['verdict']): number {
@@ -121,6 +123,12 @@ export class Inbox {
   /** Called when an envelope of this device is being replaced or removed. */
   disown(id: string): void {
     for (const ids of [this.own, this.unsent, this.drafts]) ids.delete(id)
+  }
+
+  /** Like `disown`, and does not wait for the next pass to drop the envelope. */
+  forget(id: string): void {
+    this.disown(id)
+    this.#set(id, undefined)
   }
 
   /** Called when the server has stored everything. Returns whether that has made the document a private one. */
@@ -190,6 +198,8 @@ export class Inbox {
     else this.envelopes.delete(id)
     if (envelope?.verdict === 'accepted' && envelope.part.kind === 'snapshot') this.#snapshots.add(id)
     else this.#snapshots.delete(id)
+    if (envelope?.verdict === 'accepted' && hasSeed(envelope.part)) this.seeded.add(id)
+    else this.seeded.delete(id)
   }
 
   /** Whether the document has content, but none that this person can start from. */
@@ -230,6 +240,9 @@ export class Inbox {
     return isPlain ? { ...decision, state: 'not-encrypted' } : decision
   }
 }
+
+const hasSeed = (part: Part): boolean =>
+  part.kind === 'changes' && part.records.some(({ header }) => isSeedActor(header.actor))
 
 /** Whether an envelope is under a key of the person that the document's key log does not include. */
 function isDraft({ membership, offer }: Decision, text = ''): boolean {

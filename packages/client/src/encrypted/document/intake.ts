@@ -2,22 +2,21 @@
 import type { ActorId, FieldSpecs } from '@joinery/core'
 import type { ReplicaOptions } from '../../document/context.ts'
 import type { DocReplica } from '../../local/storage-provider.ts'
-import type { CarrierFields } from '../content/carrier.ts'
+import { type CarrierFields, ENVELOPES } from '../content/carrier.ts'
 import { type Inspected, isAccepted, type Opened } from '../content/inspect.ts'
-import type { Part } from '../content/parts.ts'
 import { includes, replay, versionBefore } from '../content/replay.ts'
 import { digest } from '../crypto/symmetric.ts'
 import type { Keyring } from '../identity/keyring.ts'
 import type { Membership } from '../keys/membership.ts'
+import type { Rivals } from '../seeds/rivals.ts'
 import { ActorRecord } from './actor-record.ts'
-import type { Compactor } from './compactor.ts'
-import type { Dispatch } from './dispatch.ts'
+import { type Compactor, partsOf } from './compactor.ts'
 import type { Edits } from './edits.ts'
 import type { Inbox, Reading } from './inbox.ts'
 import type { Outbox } from './outbox.ts'
 import type { Plaintext } from './plaintext.ts'
 import type { Refusals } from './refusals.ts'
-import { hasSeed, onStoredSeed, type Unmerged } from './reseed.ts'
+import type { Stranded } from './stranded.ts'
 
 interface IntakeParts<S extends FieldSpecs> {
   readonly options: ReplicaOptions<S>
@@ -29,7 +28,8 @@ interface IntakeParts<S extends FieldSpecs> {
   readonly compactor: Compactor<S>
   readonly refusals: Refusals<S>
   readonly edits: Edits<S>
-  readonly dispatch: Pick<Dispatch<S>, 'draftSealer'>
+  readonly rivals: Rivals<S>
+  readonly stranded: Stranded<S>
   readonly membership: Membership | undefined
   readonly unconfirmed: object | undefined
   inBackground(task: Promise<unknown>): void
@@ -39,9 +39,9 @@ interface IntakeParts<S extends FieldSpecs> {
 export class Intake<S extends FieldSpecs> {
   /** The number of envelopes that have disappeared without being replaced. */
   removed = 0
-  /** Set while the drafts have another seed, and cannot be repeated on the stored one. */
-  unmerged: Unmerged<S> | undefined
   readonly #actors: ActorRecord
+  /** The envelopes with a rival seed that other tabs have replaced. */
+  readonly #replaced = new Set<string>()
   /** The carrier's actor when the document was built. The right to the document's actor goes with it. */
   #carrierActor: ActorId | undefined
   readonly #bridge: IntakeParts<S>
@@ -60,15 +60,23 @@ export class Intake<S extends FieldSpecs> {
     if (this.#carrierActor === carrier.doc.actor.id) await this.#actors.save(carrier.doc, plaintext.doc)
   }
 
+  /** Called after a change that another tab has made in the carrier. */
+  noteOtherTab(): void {
+    const { carrier, inbox } = this.#bridge
+    for (const id of inbox.seeded.intersection(inbox.own))
+      if (!carrier.doc.root[ENVELOPES].has(id)) this.#replaced.add(id)
+  }
+
   take(reading: Reading): void {
-    const { carrier, compactor, inbox, outbox, plaintext } = this.#bridge
-    const [before, stateBefore, wasReset] = [this.#bridge.membership, inbox.state, outbox.isHeld]
+    const { carrier, compactor, inbox, outbox, plaintext, rivals, stranded } = this.#bridge
+    const [before, stateBefore] = [this.#bridge.membership, inbox.state]
     const isOtherLog = this.#isOtherLog(reading)
     const gone = this.#dropped(reading)
+    const wasReset = outbox.isHeld || gone.some(({ id }) => this.#replaced.has(id))
     const isLost = gone.length > 0 && ((wasReset && this.#mayLoseProvisional(reading)) || !this.#isCovered(reading))
     // A reset gives content up on purpose. Any other loss is the server's doing.
     const isGivenUp = isLost && wasReset
-    if (isGivenUp) this.#stashEdits()
+    if (isGivenUp) this.#giveUp(reading, gone)
     const added = this.#commit(reading, isOtherLog)
     // The replacement may be under a key that this device lacks, such as that of another branch.
     const mayBeReplaced = inbox.count('no-key') > 0 || (inbox.state === 'forked' && inbox.count('withheld') > 0)
@@ -80,44 +88,12 @@ export class Intake<S extends FieldSpecs> {
     if (before !== this.#bridge.membership) this.#bridge.inBackground(this.#bridge.savePin())
 
     const isFilled = plaintext.isBlank && (added.length > 0 || inbox.state !== stateBefore)
-    const wasUnmerged = !!this.unmerged
-    const reseeded = this.#reseed()
-    const isOtherContent = isGivenUp || isFilled || wasUnmerged !== !!this.unmerged
-    if (reseeded || isOtherLog) this.#rebuild(reseeded ?? added)
-    else if (isOtherContent || this.#carrierActor !== carrier.doc.actor.id) this.#rebuild()
-    else plaintext.apply(this.#shownOf(added))
+    const isOtherSeed = rivals.update(this.#carrierActor === undefined)
+    if (isOtherLog) this.rebuild(added)
+    else if (isGivenUp || isFilled || isOtherSeed || this.#carrierActor !== carrier.doc.actor.id) this.rebuild()
+    else plaintext.apply(partsOf(rivals.shownOf(added)))
     this.#nameIncarnation()
-  }
-
-  /** Returns the envelopes to show, if the drafts had another seed and have been replaced. */
-  #reseed(): Opened[] | undefined {
-    const { carrier, dispatch, edits, inbox, membership, options, outbox, refusals } = this.#bridge
-    this.unmerged = undefined
-    if (inbox.drafts.size === 0 || inbox.state !== 'ready' || dispatch.draftSealer) return undefined
-    // Others may have seen a seed that is not a draft.
-    const isUnseen = inbox.accepted.some((envelope) => inbox.drafts.has(envelope.id) && hasSeed(envelope))
-    if (!isUnseen || membership?.self?.role === 'reader') return undefined
-    outbox.flush()
-    const { own = [], stored = [] } = Object.groupBy(inbox.accepted, ({ id }) =>
-      inbox.unsent.has(id) ? 'own' : 'stored',
-    )
-    const { incarnation } = carrier.doc
-    const outcome = onStoredSeed(options, { seed: edits.seed, incarnation, edits: own, stored })
-    if (!outcome || 'code' in outcome) {
-      this.unmerged = outcome
-      return undefined
-    }
-    const unconverted = outcome.unconverted.map((edit) => refusals.seal(edit))
-    if (unconverted.length > 0 && carrier.stash) this.#bridge.inBackground(carrier.stash(unconverted))
-    for (const { id } of own) inbox.disown(id)
-    outbox.write(outcome.part, own)
-    return inbox.accepted.filter((envelope) => !own.includes(envelope))
-  }
-
-  /** Stored content is hidden while the drafts are unmerged, so that further edits can be repeated with them. */
-  #shownOf(envelopes: readonly Opened[]): Part[] {
-    const { unsent } = this.#bridge.inbox
-    return envelopes.filter(({ id }) => !this.unmerged || unsent.has(id)).map(({ part }) => part)
+    if (plaintext.waiting.length > 0 && inbox.unsent.size > 0 && inbox.state === 'ready') stranded.settle()
   }
 
   /** Whether the log does not continue the one followed so far, so that the content shown must not move into it. */
@@ -130,7 +106,10 @@ export class Intake<S extends FieldSpecs> {
     return head ? !membership.chain.includes(head) : before.state === 'forked'
   }
 
-  #stashEdits(): void {
+  #giveUp(reading: Reading, gone: readonly Opened[]): void {
+    // Edits on a seed may still follow those that another tab has repeated.
+    if (gone.some(({ id }) => this.#bridge.inbox.seeded.has(id))) this.#bridge.outbox.flush()
+    this.#bridge.stranded.noteGone(gone, this.#leftAfter(reading))
     this.#bridge.inBackground(this.#bridge.refusals.stash())
     this.#bridge.outbox.unsealed = []
   }
@@ -172,19 +151,23 @@ export class Intake<S extends FieldSpecs> {
     return !!unconfirmed && inbox.editsIn([...envelopes.keys()].filter((id) => !envelopes.get(id))).length > 0
   }
 
-  /** Whether the carrier still has everything that the document shows. */
-  #isCovered({ envelopes }: Reading): boolean {
-    const { doc, isBlank } = this.#bridge.plaintext
+  #leftAfter({ envelopes }: Reading): Inspected[] {
     const left = new Map<string, Inspected | undefined>([...this.#bridge.inbox.envelopes, ...envelopes])
-    const parts = [...left.values()].flatMap((envelope) => envelope?.part ?? [])
+    return [...left.values()].flatMap((envelope) => envelope ?? [])
+  }
+
+  /** Whether the carrier still has everything that the document shows. */
+  #isCovered(reading: Reading): boolean {
+    const { doc, isBlank } = this.#bridge.plaintext
+    const parts = this.#leftAfter(reading).flatMap(({ part }) => part ?? [])
     return isBlank || includes(replay(parts).known, versionBefore(doc.version(), this.#bridge.outbox.unsealed))
   }
 
   /** @param only the envelopes to use, if those sealed in the meantime belong to another log. */
-  #rebuild(only?: readonly Opened[]): void {
-    const { carrier, edits, inbox, options, outbox, plaintext } = this.#bridge
+  rebuild(only?: readonly Opened[]): void {
+    const { carrier, edits, inbox, options, outbox, plaintext, rivals } = this.#bridge
     outbox.flush()
-    const parts = this.#shownOf(only ?? inbox.accepted)
+    const parts = partsOf(rivals.shownOf(only ?? inbox.accepted))
     const isComplete = inbox.state === 'ready' && parts.length + inbox.count('marker') === inbox.envelopes.size
     plaintext.rebuild(parts, isComplete ? edits.seed : undefined, this.#actors.lastDot(carrier.doc))
     this.#carrierActor = carrier.doc.actor.id

@@ -47,6 +47,8 @@ export class Outbox {
   unsealed: ChangeRecord[] = []
   /** Set while it is unknown whether the carrier still has what these changes depend on. */
   isHeld = false
+  /** Whether changes are sealed meanwhile. */
+  #sealsHeld = false
   readonly #options: OutboxOptions
   #cancel: (() => void) | undefined
   #place: string | undefined
@@ -93,10 +95,16 @@ export class Outbox {
     else if (this.#cancel === undefined && this.unsealed.length === 1) queueMicrotask(() => this.flush())
   }
 
+  /** @param isOwn whether the carrier has given up only unsent envelopes, and so still has the same keys. */
+  hold(isOwn: boolean): void {
+    this.#sealsHeld = isOwn && (this.#sealsHeld || !this.isHeld)
+    this.isHeld = true
+  }
+
   flush(): void {
     const { host, intervalMs } = this.#options
     const records = this.unsealed
-    if (records.length === 0 || this.isHeld) return
+    if (records.length === 0 || (this.isHeld && !this.#sealsHeld)) return
     this.unsealed = []
     this.write({ kind: 'changes', records }, [], this.#options.draftSealer())
     if (intervalMs === 0) return

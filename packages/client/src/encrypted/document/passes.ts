@@ -39,10 +39,15 @@ export class Passes<S extends FieldSpecs> {
     this.#bridge = bridge
   }
 
+  /** Whether the inbox has all that the carrier has. */
+  get isIdle(): boolean {
+    return this.#reads === 0 && !this.#bridge.inbox.hasNews
+  }
+
   /** The carrier's connection as of the content that the document shows, which lags behind during a pass. */
   get progress(): Progress {
     const { isLive, contact = 'none' } = this.#bridge.carrier
-    if (this.#reads === 0 && !this.#bridge.inbox.hasNews) this.#progress = { isLive, contact }
+    if (this.isIdle) this.#progress = { isLive, contact }
     else if (!isLive) this.#progress = { ...this.#progress, isLive }
     return this.#progress
   }

@@ -299,7 +299,7 @@ export class EncryptedReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (reason !== this.#denial?.message)
       this.#denial = reason ? new SessionRefusal('permission_denied', reason) : undefined
     if (JSON.stringify(access) !== JSON.stringify(this.access)) this.access = access
-    const isShown = (state === 'ready' && !bridge.intake.unmerged) || !!this.plain.doc
+    const isShown = (state === 'ready' && !bridge.rivals.hideStored) || !!this.plain.doc
     this.isLive = this.isReady && isShown && bridge.passes.progress.isLive
     const before = this.#membership
     this.#membership = state === 'ready' ? bridge.membership : undefined

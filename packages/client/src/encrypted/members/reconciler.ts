@@ -66,6 +66,8 @@ export class Reconciler<S extends FieldSpecs> {
     const bridge = this.#bridge
     return retryConflicts(async () => {
       const exists = bridge.lacksLog || bridge.membership?.head !== undefined
+      // The server cannot choose between two seeds that arrive in a document which exists.
+      if (!exists) bridge.edits.sendSeed()
       const now = requireOwner(bridge, await (exists ? saved(bridge) : send(bridge)))
       if (now.head) return
       if (!bridge.options.context.person?.startsWith('user:')) await this.#claim()

@@ -56,6 +56,12 @@ export function addsOnlyEdits({ root, actor }: CarrierDoc, change: ChangeRecord)
   return fields.every((field) => isAddition(root, field)) && piecesIn(fields).every(isNewEdit)
 }
 
+export function removesEnvelopes({ actor }: CarrierDoc, { bytes }: Changes[number]): boolean {
+  return mapWritesIn(readChangeRecord(bytes), actor).some(
+    ({ name, removed }) => name === ENVELOPES && removed.length > 0,
+  )
+}
+
 /** A carrier has no seed, so all its other pending changes count. */
 export const hasProvisional = ({ state, pending }: DocReplica<CarrierFields>): boolean =>
   state !== undefined && state.pending.length > pending

@@ -33,7 +33,9 @@ export class Unconfirmed<S extends FieldSpecs> implements Content<CarrierFields>
   }
 
   withholds(change: ChangeRecord): boolean {
-    return addsDraft(this.#bridge.carrier.doc, change)
+    const { carrier, inbox } = this.#bridge
+    // A seed may turn out to be a rival, which nobody else must have seen.
+    return addsDraft(carrier.doc, change) || addedBy(carrier.doc, [change]).some((id) => inbox.seeded.has(id))
   }
 
   prepare(remove: () => void, exclusively: (task: () => void) => void): void {
