@@ -15,7 +15,7 @@ const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
 /** Entry points of the other packages, which are mostly for servers. */
 const FURTHER_ENTRIES = ['joinery/storage/key-value', 'joinery/storage/memory', 'joinery/sync']
 /** Modules that other platforms load in place of those that a page's bundler reaches. */
-const VARIANTS = ['./lib/core/dist/platform/platform.js', './lib/core/dist/platform/worker.js']
+const VARIANTS = ['lib/core/dist/platform/platform.js', 'lib/core/dist/platform/worker.js']
 
 const DESCRIPTION =
   'Joinery for pages: documents, the client SDK, React hooks and editor bindings, without dependencies.'
@@ -39,7 +39,7 @@ const isForPages = ({ workspace, specifier }) =>
 /** The modules that these reach, and the names of the packages that they import. @param {string[]} entryPoints */
 function reachedFrom(entryPoints) {
   const { inputs } = buildSync({
-    entryPoints: [...entryPoints, ...VARIANTS],
+    entryPoints,
     absWorkingDir: root,
     bundle: true,
     splitting: true,
@@ -51,7 +51,7 @@ function reachedFrom(entryPoints) {
   }).metafile
   const outside = Object.values(inputs).flatMap(({ imports }) => imports.filter(({ external }) => external))
   const names = outside.map(({ path }) => path.split('/', path.startsWith('@') ? 2 : 1).join('/'))
-  return { entries: entryPoints, modules: Object.keys(inputs), imported: [...new Set(names)].sort() }
+  return { entries: entryPoints, modules: [...Object.keys(inputs), ...VARIANTS], imported: [...new Set(names)].sort() }
 }
 
 /**
