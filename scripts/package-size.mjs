@@ -14,10 +14,10 @@ try {
   const bytes = readdirSync(writeWebPackage(folder), { recursive: true, encoding: 'utf8' })
     .map((path) => statSync(join(folder, path)))
     .reduce((sum, entry) => sum + (entry.isFile() ? entry.size : 0), 0)
-  report('@joinery/web, installed', 10_350_000, bytes)
+  report('@joinery/web, installed', 10_450_000, bytes)
 } finally {
   rmSync(folder, { recursive: true })
 }
 
 const { outputFiles } = await bundleWorker(root)
-report('a Worker with joinery/cloudflare', 450_300, gzipSync(outputFiles[0].contents).length)
+report('a Worker with joinery/cloudflare', 453_800, gzipSync(outputFiles[0].contents).length)

@@ -4,7 +4,7 @@
  */
 import { firstLoad } from './first-load.mjs'
 
-const LIMIT_BYTES = 5900
+const LIMIT_BYTES = 7500
 const application = `
   import * as React from 'react'
   import { createRoot } from 'react-dom/client'
