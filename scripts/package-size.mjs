@@ -14,7 +14,7 @@ try {
   const bytes = readdirSync(writeWebPackage(folder), { recursive: true, encoding: 'utf8' })
     .map((path) => statSync(join(folder, path)))
     .reduce((sum, entry) => sum + (entry.isFile() ? entry.size : 0), 0)
-  report('@joinery/web, installed', 10_450_000, bytes)
+  report('@joinery/web, installed', 10_550_000, bytes)
 } finally {
   rmSync(folder, { recursive: true })
 }

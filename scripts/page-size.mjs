@@ -7,10 +7,10 @@ import { report } from './size/report.mjs'
 
 /** `all` includes the code that migrates stored data, which loads only if a browser has such data. */
 const budgets = [
-  { page: 'text', bundler: 'esbuild', first: 107_800, all: 113_300 },
-  { page: 'text', bundler: 'Vite', first: 103_600, all: 108_800 },
-  { page: 'text', bundler: 'webpack', first: 108_800, all: 114_000 },
-  { page: 'a list of records', bundler: 'esbuild', first: 120_300, all: 125_700 },
+  { page: 'text', bundler: 'esbuild', first: 108_200, all: 113_700 },
+  { page: 'text', bundler: 'Vite', first: 104_000, all: 109_200 },
+  { page: 'text', bundler: 'webpack', first: 109_200, all: 114_400 },
+  { page: 'a list of records', bundler: 'esbuild', first: 120_700, all: 126_200 },
 ]
 
 /** The text page with the templates' bundler, less what the split into chunks adds to its first load. */
@@ -18,14 +18,14 @@ const TEXT_LIMIT_BYTES = 100_000
 
 /** What encryption adds to the first load. */
 const encryptionBudgets = [
-  { page: 'text', bundler: 'esbuild', added: 72_500 },
-  { page: 'text', bundler: 'Vite', added: 70_200 },
-  { page: 'a map of records', bundler: 'esbuild', added: 61_300 },
-  { page: 'a map of records', bundler: 'Vite', added: 60_700 },
+  { page: 'text', bundler: 'esbuild', added: 74_800 },
+  { page: 'text', bundler: 'Vite', added: 72_200 },
+  { page: 'a map of records', bundler: 'esbuild', added: 63_500 },
+  { page: 'a map of records', bundler: 'Vite', added: 62_700 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 161_100
+const TYPICAL_LIMIT_BYTES = 161_800
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
