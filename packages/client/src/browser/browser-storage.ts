@@ -14,7 +14,7 @@ import { tabsPlatform } from '../tabs/tabs-platform.ts'
 import { openAnchored, type StoreInPage } from './anchor.ts'
 import { storedDeviceId } from './device-id.ts'
 import { localWriteAhead } from './local-write-ahead.ts'
-import { earlierKeys } from './migrations/keys.ts'
+import { besideKeys, earlierKeys } from './migrations/keys.ts'
 import { becomeSoleTab } from './sole-tab.ts'
 
 /** Every client holds this lock in shared mode, and closes when it gets a message on the channel of the same name. */
@@ -77,6 +77,10 @@ function storageOf(options: BrowserStorageOptions, createsAnchor: boolean): Stor
       if (!bus) await becomeSoleTab(page)
       const isUsable = isImportOptional || (await store.values(NODES_PREFIX)).length > 0
       await (isUsable ? withTimeout(answerMsMax, migrate(page)).catch(console.warn) : migrate(page))
+      if (besideKeys().length > 0)
+        loadLater(() => import('./migrations/erased-elsewhere.ts'))
+          .then((loaded) => loaded.completeErasures(page))
+          .catch(console.warn)
       return store
     } catch (error) {
       await close()

@@ -11,6 +11,7 @@ import { tabsPlatform } from '../tabs/tabs-platform.ts'
 import { CLIENTS } from './browser-storage.ts'
 import { eraseFiles } from './file-storage.ts'
 import { removeKeys } from './local-write-ahead.ts'
+import { earlierTabsClosed } from './migrations/earlier-tabs.ts'
 import { earlierKeys } from './migrations/keys.ts'
 import { becomeSoleTab } from './sole-tab.ts'
 
@@ -27,7 +28,9 @@ export async function eraseStorage(name: string): Promise<void> {
   const bus = platform && new Bus(name, platform)
   const life = new AbortController()
   try {
-    await (bus ? closeClients(bus) : becomeSoleTab({ name, factory: indexedDB, signal: life.signal }))
+    const { signal } = life
+    if (!bus) await becomeSoleTab({ name, factory: indexedDB, signal })
+    else await whenClosed([closeClients(bus), earlierTabsClosed(platform.locks, name, signal)])
     removeKeys(name)
     for (const key of earlierKeys(name)) localStorage.removeItem(key)
     clearShelf(name)
@@ -43,7 +46,15 @@ export async function eraseStorage(name: string): Promise<void> {
 function closeClients(bus: Bus): Promise<unknown> {
   const closed = bus.hold(CLIENTS)
   bus.channel(CLIENTS, () => {}).post('erase')
-  return withTimeout(ANSWER_MS_MAX, closed, () => new StoreError('STORE_LOCKED', 'a tab has not closed its client'))
+  return closed
+}
+
+function whenClosed(clients: readonly Promise<unknown>[]): Promise<unknown> {
+  return withTimeout(
+    ANSWER_MS_MAX,
+    Promise.all(clients),
+    () => new StoreError('STORE_LOCKED', 'a tab has not closed its client'),
+  )
 }
 
 async function deleteDatabases(name: string): Promise<void> {

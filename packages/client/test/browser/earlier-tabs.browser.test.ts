@@ -19,6 +19,7 @@ async function earlierTab(name: string, anchor?: string) {
   )
   return {
     leave: tab.leave,
+    erase: () => page.evaluate((names) => void names.map((each) => indexedDB.deleteDatabase(each)), [name, database]),
     content: () => dump(page, database),
     async edit(label: string) {
       await tab.edit([label])
@@ -61,4 +62,26 @@ it('imports nothing that the application has erased by deleting the anchor', asy
   const tab = await started(named('erased'))
   expect((await tab.state()).items).toEqual([])
   await vi.waitFor(async () => expect(await databasesOf(tab.page)).not.toContain('joinery-pages:erased'))
+})
+
+it('refuses to erase the storage until the earlier tab has closed, which would write it back', async () => {
+  const earlier = await earlierTab('refused')
+  await earlier.edit('private')
+  const tab = await started(named('refused'))
+  expect(await tab.erase('refused')).toBe('CLIENT_STORAGE_LOCKED')
+  const erased = tab.erase('refused')
+  await earlier.leave()
+  expect(await erased).toBeUndefined()
+  expect((await databasesOf(tab.page)).filter((name) => name?.endsWith(':refused'))).toEqual([])
+})
+
+it('completes the erasure that an earlier tab has begun, in the page of another storage', async () => {
+  const earlier = await earlierTab('ann')
+  await earlier.edit('private')
+  await (await started(named('ann'))).leave()
+  await earlier.erase()
+  await earlier.leave()
+  const { page } = await started(named('ben'))
+  await vi.waitFor(async () => expect(await page.evaluate(() => localStorage['joinery-beside:ann'])).toBeUndefined())
+  expect((await dump(page, 'joinery-6:ann')).stores.log!.entries).toEqual([])
 })

@@ -37,7 +37,18 @@ export function tabOf(page: Page): Tab {
       )
   const names = [
     ...(['start', 'edit', 'scribble', 'saved', 'durable', 'discard', 'state', 'close'] as const),
-    ...(['deviceId', 'present', 'others', 'undo', 'run', 'stop', 'forget', 'holdWrites', 'releaseWrites'] as const),
+    ...([
+      'deviceId',
+      'present',
+      'others',
+      'undo',
+      'run',
+      'stop',
+      'forget',
+      'erase',
+      'holdWrites',
+      'releaseWrites',
+    ] as const),
   ]
   const calls = Object.fromEntries(names.map((name) => [name, call(name)])) as unknown as SdkPage
   return {

@@ -1,6 +1,6 @@
 /** The side of the page: the SDK on IndexedDB, as an application has it, for tests to call. */
 
-import { type BrowserStorageOptions, browserStorage, deviceId } from '../../src/browser.ts'
+import { type BrowserStorageOptions, browserStorage, deviceId, eraseStorage } from '../../src/browser.ts'
 import { openHttp } from '../../src/fallback.ts'
 import { type Client, ClientError, createClient, type ForgetOptions, type LiveDoc } from '../../src/index.ts'
 import { anyEdit, countedEdit, schema, seeded } from '../live/edits.mjs'
@@ -60,6 +60,8 @@ export interface SdkPage {
   discard(): Promise<void>
   /** Answers the code of what went wrong. */
   forget(id: string, options?: ForgetOptions): Promise<string | undefined>
+  /** Answers the code of what went wrong. */
+  erase(name: string): Promise<string | undefined>
   state(): Promise<PageState>
   close(): Promise<void>
 }
@@ -125,6 +127,7 @@ const sdk: SdkPage = {
     doc = client.open(id, schema, { type })
     return codeOf(doc.ready)
   },
+  erase: (name) => codeOf(eraseStorage(name)),
   edit(labels) {
     for (const label of labels) countedEdit(doc, label)
   },

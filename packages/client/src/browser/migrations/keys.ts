@@ -8,3 +8,11 @@ export function earlierKeys(name: string, kinds: readonly (typeof KINDS)[number]
   const texts = localTexts()
   return texts ? kinds.flatMap((kind) => keysIn(texts, `joinery-${kind}:${name}/["`).sort()) : []
 }
+
+/** Goes on with the name of a storage that was imported while earlier tabs were open. */
+export const BESIDE = 'joinery-beside:'
+
+export function besideKeys(): string[] {
+  const texts = localTexts()
+  return texts ? keysIn(texts, BESIDE) : []
+}

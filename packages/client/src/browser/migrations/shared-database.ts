@@ -1,11 +1,12 @@
 /** Imports a database of format 5, in which open tabs of an earlier release go on storing their edits. */
 import { watchAnchor } from '@joinery/storage/internal/indexeddb-anchor'
-import { format5Name } from '@joinery/storage/internal/indexeddb-existing'
 import { openFormat5 } from '@joinery/storage/internal/indexeddb-format-5'
 import type { StoreListing } from '@joinery/storage/internal/indexeddb-reader'
 import { withTimeout } from '@joinery/storage/internal/indexeddb-timeout'
 import { ANCHOR_NAME, type StoreInPage } from '../anchor.ts'
 import { importDatabase } from './database.ts'
+import { anyReleased, earlierLocks } from './earlier-tabs.ts'
+import { noteEarlierTabs } from './erased-elsewhere.ts'
 import { earlierKeys } from './keys.ts'
 import { hashOf } from './ledger.ts'
 import { contentOf } from './listing.ts'
@@ -20,10 +21,11 @@ export async function importSharedDatabase(page: StoreInPage, again: () => Promi
     const isComplete =
       (await isErased(page, content.listing)) ||
       (await importDatabase(page, { reader, ...content, ledgerName: 'client/imported-5' }))
-    const held = await earlierLocks(page)
+    const held = await earlierLocks(page.locks, name)
+    if (held.length > 0) noteEarlierTabs(name)
     const isChanged = hashOf(await read()) !== hashOf(content)
     if (isChanged && held.length === 0) void again().catch(report)
-    else if (held.length > 0) void anyReleased(page, held).then(again).catch(report)
+    else if (held.length > 0) void anyReleased(page.locks!, held, signal).then(again).catch(report)
     else if (isComplete) {
       for (const item of content.items) localStorage.removeItem(item.name)
       await reader?.clear().catch(console.warn)
@@ -50,19 +52,4 @@ async function isErased({ name, factory, answerMsMax }: StoreInPage, { values }:
     return known
   })
   return id !== known
-}
-
-/** Returns the locks that earlier tabs hold for their replicas and outboxes. Without Web Locks, there is one tab. */
-async function earlierLocks({ name, locks }: StoreInPage): Promise<string[]> {
-  const { held = [] } = (await locks?.query()) ?? {}
-  const prefixes = ['actor', 'outbox'].map((kind) => `${format5Name(name)}/${kind}/`)
-  return held.flatMap(({ name = '', mode }) =>
-    mode === 'exclusive' && prefixes.some((each) => name.startsWith(each)) ? name : [],
-  )
-}
-
-function anyReleased({ locks, signal }: StoreInPage, names: readonly string[]): Promise<unknown> {
-  const others = new AbortController()
-  const options = { mode: 'shared', signal: AbortSignal.any([signal, others.signal]) } as const
-  return Promise.race(names.map((name) => locks!.request(name, options, () => {}))).finally(() => others.abort())
 }
