@@ -14,13 +14,13 @@ import { PAST_ACTOR } from './document/history.ts'
 import type { PastState } from './document/past.ts'
 import { encodeSnapshot, readSnapshot } from './document/snapshot.ts'
 import { refuse } from './errors.ts'
-import { extensions } from './format-2/renaming.ts'
 import { Decoder } from './kernel/codec.ts'
 import type { State } from './kernel/contract.ts'
 import { blockFormat } from './kernel/frame.ts'
 import * as $ from './kernel/members.ts'
 import { Site } from './kernel/site.ts'
 import { copyBody } from './renaming/bodies.ts'
+import { extensions } from './revocable/renaming.ts'
 
 /** Everything that an actor wrote after a given dot. */
 export interface Branch {

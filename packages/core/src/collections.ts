@@ -3,9 +3,6 @@
  * program without them does not bundle it.
  */
 
-import { isInDeletedNode } from './format-2/hidden-undo.ts'
-import { beginUndo, renewSteps } from './format-2/nested-undo.ts'
-import { purgeHidden } from './format-2/purging.ts'
 import type { Collections, ContainerSite } from './kernel/container.ts'
 import { sourceOf } from './kernel/derived.ts'
 import { readConversions } from './kernel/lists/originals.ts'
@@ -14,6 +11,9 @@ import { requireResettable } from './kernel/spec.ts'
 import { noteCollection } from './platform/uses.ts'
 import { SelectorReader, type Tracking } from './reads/readers.ts'
 import { stepsIn } from './repeat/steps.ts'
+import { isInDeletedNode } from './revocable/hidden-undo.ts'
+import { beginUndo, renewSteps } from './revocable/nested-undo.ts'
+import { purgeHidden } from './revocable/purging.ts'
 import { isResettable } from './types/tag-numbers.ts'
 
 const collections: Collections & Tracking = {

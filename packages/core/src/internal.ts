@@ -89,8 +89,6 @@ export {
   unwrite,
 } from './engine-access.ts'
 export { shortMessage } from './errors.ts'
-export { expire, isExpiry, nextExpiryMs, purgeLimits } from './format-2/expiry.ts'
-export { purgeAll } from './format-2/purge.ts'
 export { siftDown, siftUp } from './heap.ts'
 export { fieldTypesOf } from './json-schema/field-types.ts'
 export { migratingOf, type NextMigration } from './json-schema/next-migration.ts'
@@ -124,6 +122,8 @@ export {
   reinstateRegister,
 } from './reinstate.ts'
 export { type SeededHistory, seededHistories } from './reseed/histories.ts'
+export { expire, isExpiry, nextExpiryMs, purgeLimits } from './revocable/expiry.ts'
+export { purgeAll } from './revocable/purge.ts'
 export type { MatchedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, fromUnits, isSameHead, sliceRuns, toUnits, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'

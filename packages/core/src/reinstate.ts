@@ -4,7 +4,6 @@
  */
 
 import { dotActor, dotCounter } from './causality/dot.ts'
-import type { Content as Items } from './format-2/marks.ts'
 import { copyValue, pasteValue } from './kernel/copying.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/lists/assign.ts'
 import { findElementId } from './kernel/lists/element-id.ts'
@@ -15,6 +14,7 @@ import type { Revocable } from './kernel/lists/revocable.ts'
 import type { Range } from './kernel/lists/undoable.ts'
 import * as $ from './kernel/members.ts'
 import { versionOf } from './map/restorations.ts'
+import type { Content as Items } from './revocable/marks.ts'
 import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'
 import type { Rga } from './types/rga.ts'

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest'
 import { bindText } from '../../client/src/browser/text-binding.ts'
 import type { LiveDoc } from '../../client/src/index.ts'
 import { sharedText } from '../../codemirror/src/index.ts'
-import { team } from '../../core/test/format-2/users.ts'
+import { team } from '../../core/test/revocable/users.ts'
 import { Editor } from '../../prosemirror/test/editor.ts'
 import { startTeam } from './live/team.ts'
 

@@ -7,11 +7,11 @@ import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isReservedActor } from '../causality/reserved-actors.ts'
 import type { Text } from '../containers/text.ts'
 import { textChanges } from '../diff/text.ts'
-import { hiddenRuns } from '../format-2/purging.ts'
-import { kindOf, linkOf } from '../format-2/separators.ts'
 import * as $ from '../kernel/members.ts'
 import { isReproducible } from '../kernel/reproducible.ts'
 import { SELF } from '../kernel/site.ts'
+import { hiddenRuns } from '../revocable/purging.ts'
+import { kindOf, linkOf } from '../revocable/separators.ts'
 import { hiddenAt, sideOf, unitAt } from '../rich/units.ts'
 
 interface Unit {

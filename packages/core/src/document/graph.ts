@@ -1,11 +1,11 @@
 /** Directed graphs without dangling edges. They are stored as maps of structs, so generic tools can read them. */
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
-import { noteMade } from '../format-2/creation-undo.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { bare, requireResettable, type Spec } from '../kernel/spec.ts'
+import { noteMade } from '../revocable/creation-undo.ts'
 import { fill } from '../types/fill.ts'
 import type { ElementJson, InitialValues } from '../types/json-of.ts'
 import { takenIds } from '../types/new-ids.ts'

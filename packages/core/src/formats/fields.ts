@@ -1,10 +1,10 @@
 /** Finds the fields that hold a standard format, for servers and commands, which have no schema. */
 import type { Doc } from '../document/full-doc.ts'
 import { refuse } from '../errors.ts'
-import { FEATURES_FIELD } from '../format-2/features/entries.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Spec } from '../kernel/spec.ts'
+import { FEATURES_FIELD } from '../revocable/features/entries.ts'
 import { Struct } from '../types/struct.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Features } from './geojson/features.ts'

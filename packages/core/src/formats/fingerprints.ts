@@ -4,7 +4,7 @@
  */
 import { canonicalJson } from '../codec/canonical-json.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { hashOf } from '../format-2/features/entries.ts'
+import { hashOf } from '../revocable/features/entries.ts'
 
 /** The values of a feature or node, by name. */
 export type Cells = ReadonlyMap<string, JsonValue>

@@ -2,9 +2,6 @@
 
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { existenceOf, generation, isPresent } from '../format-2/existence.ts'
-import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
-import { hasRival, withdrawValues } from '../format-2/rival-creations.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import { copyOf, pasteValue } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
@@ -25,6 +22,9 @@ import {
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
 import { specIn } from '../kernel/spec.ts'
+import { existenceOf, generation, isPresent } from '../revocable/existence.ts'
+import { hiddenChild, ifUnlocked, lock } from '../revocable/hidden-undo.ts'
+import { hasRival, withdrawValues } from '../revocable/rival-creations.ts'
 import { KeyedValues } from '../types/keyed-values.ts'
 import { NOTHING } from '../types/presences.ts'
 import { isRegister } from '../types/registers.ts'

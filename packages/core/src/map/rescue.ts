@@ -1,10 +1,11 @@
 /** Writes a map's value again if its purge had not seen this device's edit or undo. */
-import { existenceOf, generation, isAtRisk, isMissed, isPresent, missedEdits } from '../format-2/existence.ts'
-import type { Generation } from '../format-2/generation.ts'
+
 import type { Container, Inverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { copyOf, pasteExpired } from '../kernel/copying.ts'
 import * as $ from '../kernel/members.ts'
+import { existenceOf, generation, isAtRisk, isMissed, isPresent, missedEdits } from '../revocable/existence.ts'
+import type { Generation } from '../revocable/generation.ts'
 import type { Slot, Slots } from '../types/slots.ts'
 
 interface PurgedMap extends Container {

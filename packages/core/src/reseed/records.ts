@@ -1,10 +1,10 @@
 /** Pairs the records of lists, maps, graphs and trees, and offers those that the stored document lacks. */
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Holder, hiddenChild } from '../format-2/hidden-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { specFrom, type Target } from '../kernel/repetition.ts'
 import { pushTo } from '../lists.ts'
+import { type Holder, hiddenChild } from '../revocable/hidden-undo.ts'
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import { type Graft, type Grafting, isEdited, type Versions } from './grafting.ts'

@@ -7,9 +7,6 @@
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isSeedActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Order, showElements } from '../format-2/elements.ts'
-import type { Content } from '../format-2/marks.ts'
-import { hiddenRuns } from '../format-2/purging.ts'
 import type { Container } from '../kernel/container.ts'
 import { formatElementId } from '../kernel/lists/element-id.ts'
 import { Nested } from '../kernel/lists/items.ts'
@@ -18,6 +15,9 @@ import type { Revocable } from '../kernel/lists/revocable.ts'
 import * as $ from '../kernel/members.ts'
 import { isSame, type Target } from '../kernel/repetition.ts'
 import * as tags from '../kernel/tags.ts'
+import { type Order, showElements } from '../revocable/elements.ts'
+import type { Content } from '../revocable/marks.ts'
+import { hiddenRuns } from '../revocable/purging.ts'
 
 /** The members used here, some of which are protected. Only lists have moves. */
 interface Sequence extends Target {

@@ -3,15 +3,15 @@
  *
  * - An assignment to a list element inserts a copy of it, and only one copy stays (`kernel/lists/restored.ts`). If a
  *   placeholder were marked as a copy, it could win against later assignments to the element, which has returned.
- * - In a text, markers pin or remove a separator, and pin or dismiss a replacement (`format-2/separators.ts`).
+ * - In a text, markers pin or remove a separator, and pin or dismiss a replacement (`revocable/separators.ts`).
  */
 import { packDot } from '../causality/dot.ts'
-import { kindOf } from '../format-2/separators.ts'
 import type { Container } from '../kernel/container.ts'
 import { hasSameParentAsFormer } from '../kernel/lists/restored.ts'
 import type { Run } from '../kernel/lists/runs.ts'
 import * as $ from '../kernel/members.ts'
 import type { Site } from '../kernel/site.ts'
+import { kindOf } from '../revocable/separators.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import { LEFT, RIGHT } from '../sequence/spans.ts'
 import type { Rga } from '../types/rga.ts'

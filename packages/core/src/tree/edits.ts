@@ -5,7 +5,6 @@
  * that someone has since deleted an ancestor, which undo must not revive by putting a node under it.
  */
 
-import { hasRival, withdrawValues, yieldValues } from '../format-2/rival-creations.ts'
 import {
   type Container,
   type ContainerSite,
@@ -24,6 +23,7 @@ import {
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
 import { noteLastEditor } from '../map/last-editor.ts'
+import { hasRival, withdrawValues, yieldValues } from '../revocable/rival-creations.ts'
 import type { Mark } from '../types/node-places.ts'
 import { slotName } from '../types/sibling-order.ts'
 import { ROOT, type TreeNode } from '../types/tree-shape.ts'

@@ -1,8 +1,8 @@
 /** The nodes of a tree, and the elementary writes to them. Nothing here checks arguments or records undo steps. */
 
-import { YIELDING } from '../format-2/rival-creations.ts'
 import { type Container, isOwn } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import { YIELDING } from '../revocable/rival-creations.ts'
 import { NodePlaces } from '../types/node-places.ts'
 import { SiblingOrder } from '../types/sibling-order.ts'
 import { Slot, Slots } from '../types/slots.ts'

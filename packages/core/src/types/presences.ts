@@ -1,10 +1,10 @@
 /** Tracks which keys of a map are present, and which type is visible under each: the one written last. */
 
 import { isReservedActor } from '../causality/reserved-actors.ts'
-import { existenceOf, isPresent } from '../format-2/existence.ts'
 import { KeyedWrites } from '../kernel/registers/keyed-writes.ts'
 import { compareWrites, type Write } from '../kernel/registers/writes.ts'
 import { SELF, type Site } from '../kernel/site.ts'
+import { existenceOf, isPresent } from '../revocable/existence.ts'
 import { Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
 

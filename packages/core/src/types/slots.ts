@@ -1,6 +1,5 @@
 /** The container values of a map, indexed by type and key. Nearly always, all values in a map share one type. */
 
-import { Existence } from '../format-2/existence.ts'
 import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import * as $ from '../kernel/members.ts'
@@ -9,6 +8,7 @@ import { DotWrites } from '../kernel/registers/register-state.ts'
 import type { Site } from '../kernel/site.ts'
 import { ALL_PASSED } from '../kernel/unread.ts'
 import * as limits from '../limits.ts'
+import { Existence } from '../revocable/existence.ts'
 import * as tags from './tag-numbers.ts'
 
 /** A map entry (slot): the value of one type under one key. */

@@ -4,19 +4,6 @@ import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { attachCollections } from '../collections.ts'
-import { generation } from '../format-2/existence.ts'
-import type { Generation } from '../format-2/generation.ts'
-import { type Expiring, type Hidden, hidden, tombstones } from '../format-2/hidden.ts'
-import { hiddenChild, ifUnlocked, lock } from '../format-2/hidden-undo.ts'
-import {
-  hiddenNodes,
-  purgedTombstones,
-  readPurges,
-  restorePurged,
-  savingDeleted,
-  shownBy,
-  withUndoneChildren,
-} from '../format-2/trees.ts'
 import { causalCodec } from '../kernel/causal-codec.ts'
 import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
 import type { Apply, StandaloneCodec } from '../kernel/contract.ts'
@@ -30,6 +17,19 @@ import { mergeRestoration } from '../kernel/repairs.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import { isShared, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { beforeArrival, beforeOwnEdit } from '../map/last-editor.ts'
+import { generation } from '../revocable/existence.ts'
+import type { Generation } from '../revocable/generation.ts'
+import { type Expiring, type Hidden, hidden, tombstones } from '../revocable/hidden.ts'
+import { hiddenChild, ifUnlocked, lock } from '../revocable/hidden-undo.ts'
+import {
+  hiddenNodes,
+  purgedTombstones,
+  readPurges,
+  restorePurged,
+  savingDeleted,
+  shownBy,
+  withUndoneChildren,
+} from '../revocable/trees.ts'
 import { type CopiedNode, copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
 import { TreeEdits } from '../tree/edits.ts'
 import { TreeJson } from '../tree/json.ts'

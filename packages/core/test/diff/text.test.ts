@@ -1,8 +1,8 @@
 import { historyRuns } from '@joinery/testing'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { schema } from '../format-2/board.ts'
-import { team } from '../format-2/users.ts'
+import { schema } from '../revocable/board.ts'
+import { team } from '../revocable/users.ts'
 
 function merged(before: string, ...saved: string[]): string | undefined {
   const { users, sync } = team(schema, ({ notes }) => notes.set(before))

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { authors } from '../../src/authors.ts'
 import { restampChanges, rewriteChange } from '../../src/document/restamp.ts'
 import { defineSchema, type Json, type JsonValue, json, type OrMap, openChange, purge } from '../../src/index.ts'
-import { team, transfers, type User } from '../format-2/users.ts'
+import { team, transfers, type User } from '../revocable/users.ts'
 
 const schema = defineSchema({ data: json() })
 type Person = User<typeof schema.fields>

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import type { Features, Geometry } from '../../src/geojson.ts'
 import { Doc, HybridClock, purge, purgeExpired } from '../../src/index.ts'
 import { deferRepairs, lateWritesIn, purgeAll, repair } from '../../src/internal.ts'
-import { DAY_MS, team, transfers } from '../format-2/users.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { DAY_MS, team, transfers } from '../revocable/users.ts'
 import { line, lines, point, schema } from './support.ts'
 
 const AT_ONCE = { ageMsMax: 0 }

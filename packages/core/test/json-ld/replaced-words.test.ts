@@ -2,7 +2,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { defineMigration, defineSchema, defineSeed, type Fields, openChange } from '../../src/index.ts'
-import { team } from '../format-2/users.ts'
+import { team } from '../revocable/users.ts'
 import { EX, field } from './replicas.ts'
 
 const about = ({ data }: Fields<{ data: typeof field }>) => data.node(`${EX}a`).text('about')

@@ -16,7 +16,7 @@ interface Removal {
 }
 
 interface Recorded {
-  /** Of `format-2/board.ts`. Ann and Ben each delete all records and a word, while Dan edits the list's record. */
+  /** Of `revocable/board.ts`. Ann and Ben each delete all records and a word, while Dan edits the list's record. */
   readonly board: Readonly<
     Record<'filled' | 'edit', Uint8Array> & Record<'ann' | 'ben', Removal & Record<'snapshot' | 'undo', Uint8Array>>
   >

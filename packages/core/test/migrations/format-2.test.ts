@@ -1,4 +1,4 @@
-/** Documents that release 0.4 stored in format 2. `format-2/golden.test.ts` shows that they are read as before. */
+/** Documents that release 0.4 stored in format 2. `revocable/golden.test.ts` shows that they are read as before. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { encodeBundle } from '../../src/document/bundle.ts'
@@ -12,8 +12,8 @@ import {
   ShortBundleReader,
   ShortBundleWriter,
 } from '../../src/index.ts'
-import { fields, holders, type Root, schema } from '../format-2/board.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { fields, holders, type Root, schema } from '../revocable/board.ts'
 import { formatOf } from './format-1.ts'
 
 const vectors: Record<'change' | 'snapshot', string>[] = JSON.parse(

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { Doc, defineMigration, defineSeed, type JsonValue, restampChanges } from '../../src/index.ts'
-import { holders, type Root, roof, schema } from '../format-2/board.ts'
-import { team, transfers } from '../format-2/users.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { holders, type Root, roof, schema } from '../revocable/board.ts'
+import { team, transfers } from '../revocable/users.ts'
 import { formatOf, keepFormat1, recorded } from './format-1.ts'
 
 const { filled, ann, ben } = recorded.board

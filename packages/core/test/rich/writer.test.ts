@@ -3,7 +3,7 @@ import { historyRuns, historySeed, type SeededRandom, seededRandom } from '@join
 import { expect, test } from 'vitest'
 import { type Block, defineSchema, type RichText, richText } from '../../src/index.ts'
 import { type MatchedWrite, unitsOf } from '../../src/internal.ts'
-import { team } from '../format-2/users.ts'
+import { team } from '../revocable/users.ts'
 
 /** Histories in which an earlier writer misplaced, hid or split a block. */
 const FOUND = [67, 91, 188, 256, 454, 663, 793, 823, 852, 909, 999]

@@ -13,9 +13,9 @@ import {
   richText,
   text,
 } from '../../src/index.ts'
-import { fields, holders, roof } from '../format-2/board.ts'
-import { team } from '../format-2/users.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { fields, holders, roof } from '../revocable/board.ts'
+import { team } from '../revocable/users.ts'
 import { jsonIn } from './kinds.ts'
 import { withoutOthers } from './losing.ts'
 

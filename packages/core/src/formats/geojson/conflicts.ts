@@ -2,7 +2,7 @@
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray, type JsonArray } from '../../codec/json-shapes.ts'
-import { drawingOf, type Entries } from '../../format-2/features/entries.ts'
+import { drawingOf, type Entries } from '../../revocable/features/entries.ts'
 import type { Drawings } from './geometry/drawings.ts'
 import { offsetIn, positionAfter } from './geometry/read.ts'
 import { minus, shifted } from './geometry/shape.ts'

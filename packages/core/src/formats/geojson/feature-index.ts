@@ -1,8 +1,8 @@
 /** Caches the features of a map. After a change, only the features whose entries changed are read again. */
 
-import { Entries, splitKey } from '../../format-2/features/entries.ts'
-import { revertDeletion } from '../../format-2/features/purges.ts'
 import type { Inverse } from '../../kernel/container.ts'
+import { Entries, splitKey } from '../../revocable/features/entries.ts'
+import { revertDeletion } from '../../revocable/features/purges.ts'
 import type { KeyObserver } from '../../types/keyed-values.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { featureKeys, Row } from './row.ts'

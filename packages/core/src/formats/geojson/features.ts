@@ -1,8 +1,8 @@
 /** The handle of a `features()` field. */
 import { refuse } from '../../errors.ts'
-import { nameFor } from '../../format-2/features/entries.ts'
 import { Handle } from '../../kernel/handle.ts'
 import * as $ from '../../kernel/members.ts'
+import { nameFor } from '../../revocable/features/entries.ts'
 import { takenIds } from '../../types/new-ids.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { checkFeature, checkPosition, isGeometry, isPosition, objectAt } from './check.ts'

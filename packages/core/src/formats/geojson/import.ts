@@ -1,6 +1,6 @@
 /** Plans the writes that bring a file into a map. Planning validates the whole file and changes nothing. */
 import { isSameJson } from '../../codec/difference.ts'
-import { nameFor } from '../../format-2/features/entries.ts'
+import { nameFor } from '../../revocable/features/entries.ts'
 import { checkCollection, checkFeature } from './check.ts'
 import type { FeatureIndex } from './feature-index.ts'
 import { checkTolerance } from './geometry/snap.ts'

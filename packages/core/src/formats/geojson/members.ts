@@ -1,8 +1,8 @@
 /** Properties and foreign members. Each edit is an entry that overrides the feature's original value. */
 import { isSameJson } from '../../codec/difference.ts'
 import { isArray } from '../../codec/json-shapes.ts'
-import type { Entries } from '../../format-2/features/entries.ts'
 import { memberOf } from '../../map/rewrite.ts'
+import type { Entries } from '../../revocable/features/entries.ts'
 import { boundsOf } from './geometry/boxes.ts'
 import type { Feature, FeatureCollection, Geometry, Properties } from './types.ts'
 

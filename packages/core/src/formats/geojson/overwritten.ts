@@ -1,6 +1,6 @@
 /** The part of an explicit purge that has to read features. */
-import { entriesByFeature } from '../../format-2/features/entries.ts'
-import { featureReader } from '../../format-2/features/reader.ts'
+import { entriesByFeature } from '../../revocable/features/entries.ts'
+import { featureReader } from '../../revocable/features/reader.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { FeatureIndex } from './feature-index.ts'
 import { StoredFeature } from './stored-feature.ts'

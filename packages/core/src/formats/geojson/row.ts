@@ -1,5 +1,5 @@
 /** What is cached of one feature. */
-import type { Entries } from '../../format-2/features/entries.ts'
+import type { Entries } from '../../revocable/features/entries.ts'
 import { type Box, boundsOf } from './geometry/boxes.ts'
 import type { Problem } from './geometry/problems.ts'
 import type { Track } from './geometry/track.ts'

@@ -1,6 +1,6 @@
 /** Merges list moves received from other replicas. See `moves.ts` for the merge rule. */
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
-import { receivedOrder, showElements } from '../../format-2/elements.ts'
+import { receivedOrder, showElements } from '../../revocable/elements.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import type { Decoder } from '../container.ts'
 import type { Apply } from '../contract.ts'

@@ -7,8 +7,8 @@
  */
 
 import { dotActor, dotCounter, packDot } from '../../causality/dot.ts'
-import type { ElementRun } from '../../format-2/marks.ts'
 import { firstWhere } from '../../lists.ts'
+import type { ElementRun } from '../../revocable/marks.ts'
 import type { Sequence } from '../../sequence/sequence.ts'
 import { Copies } from '../copies.ts'
 import type { Site } from '../site.ts'

@@ -4,8 +4,8 @@
  */
 import { spend } from '../../budget.ts'
 import { dotActor, dotCounter } from '../../causality/dot.ts'
-import type { Content } from '../../format-2/marks.ts'
 import { added, NOTHING_YET } from '../../lists.ts'
+import type { Content } from '../../revocable/marks.ts'
 import * as tags from '../../types/tag-numbers.ts'
 import type * as codec from '../codec.ts'
 import type { Decoder } from '../container.ts'

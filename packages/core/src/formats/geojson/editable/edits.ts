@@ -1,8 +1,8 @@
 /** Plans the writes for an editable export: only what its editor has changed, to the features that its keys name. */
 import { isSameJson } from '../../../codec/difference.ts'
 import type { JsonValue } from '../../../codec/json.ts'
-import { hashOf } from '../../../format-2/features/entries.ts'
 import { pushTo } from '../../../lists.ts'
+import { hashOf } from '../../../revocable/features/entries.ts'
 import { editorOf } from '../../fingerprints.ts'
 import { shown, type Warning } from '../../warnings.ts'
 import { checkFeature } from '../check.ts'

@@ -3,7 +3,7 @@ import { isSameJson } from '../../../codec/difference.ts'
 import type { JsonValue } from '../../../codec/json.ts'
 import { isArray } from '../../../codec/json-shapes.ts'
 import { encodeUtf8 } from '../../../codec/utf8.ts'
-import { ifValid } from '../../../format-2/features/entries.ts'
+import { ifValid } from '../../../revocable/features/entries.ts'
 
 /** What a file may have passed through. A Shapefile loses everything that a GeoPackage loses, and more. */
 export type Medium = 'geopackage' | 'shapefile'

@@ -1,6 +1,6 @@
 /** A feature's geometry is one of its drawings. Replaced ones stay, so that concurrent edits of them are not lost. */
 import { refuse } from '../../../errors.ts'
-import { digestOf, drawingOf, type Entries, FIRST, nameFor, PURGED } from '../../../format-2/features/entries.ts'
+import { digestOf, drawingOf, type Entries, FIRST, nameFor, PURGED } from '../../../revocable/features/entries.ts'
 import { checkGeometry } from '../check.ts'
 import type { Geometry, VertexPath } from '../types.ts'
 import { isEditOf } from './align.ts'

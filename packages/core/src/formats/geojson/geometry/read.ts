@@ -1,8 +1,8 @@
 /** Applies a feature's stored edits to one of its drawings. The result is always a valid geometry. */
 import type { JsonValue } from '../../../codec/json.ts'
 import { isArray, isObject } from '../../../codec/json-shapes.ts'
-import { digestOf, type Entries } from '../../../format-2/features/entries.ts'
 import { pushTo } from '../../../lists.ts'
+import { digestOf, type Entries } from '../../../revocable/features/entries.ts'
 import { checkShape, isPosition } from '../check.ts'
 import { expected } from '../invalid.ts'
 import type { Position } from '../types.ts'

@@ -1,5 +1,5 @@
 /** The end of a line that grows. It writes and reads appended vertices without looking at the earlier ones. */
-import type { Entries } from '../../../format-2/features/entries.ts'
+import type { Entries } from '../../../revocable/features/entries.ts'
 import type { Geometry, Position } from '../types.ts'
 import { readVertexRun, type StoredShape } from './read.ts'
 import { anchorsAt, itemId, type Run, type Slot } from './runs.ts'

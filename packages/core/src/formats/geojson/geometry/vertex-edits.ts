@@ -1,6 +1,6 @@
 /** Edits of single vertices. The caller names the vertex, so nothing has to be aligned. */
 import { refuse } from '../../../errors.ts'
-import type { Entries } from '../../../format-2/features/entries.ts'
+import type { Entries } from '../../../revocable/features/entries.ts'
 import type { Geometry, Position, VertexPath } from '../types.ts'
 import type { Alignment } from './align.ts'
 import type { StoredShape } from './read.ts'

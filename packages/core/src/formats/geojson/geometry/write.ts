@@ -1,8 +1,8 @@
 /** Writes the difference between a stored shape and an edited version of it. */
 import { isSameJson } from '../../../codec/difference.ts'
 import type { JsonValue } from '../../../codec/json.ts'
-import { digestOf, type Entries, nameFor } from '../../../format-2/features/entries.ts'
 import { pushTo } from '../../../lists.ts'
+import { digestOf, type Entries, nameFor } from '../../../revocable/features/entries.ts'
 import type { Position } from '../types.ts'
 import { type Alignment, alignParts, alignVertices, DRAG_TOLERANCE, dragBetween, isShifted } from './align.ts'
 import { offsetIn, type StoredShape } from './read.ts'

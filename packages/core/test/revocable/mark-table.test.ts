@@ -1,7 +1,7 @@
 import { historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
-import { MarkTable } from '../../src/format-2/mark-table.ts'
-import { deletedOnce, type Mark } from '../../src/format-2/marks.ts'
+import { MarkTable } from '../../src/revocable/mark-table.ts'
+import { deletedOnce, type Mark } from '../../src/revocable/marks.ts'
 
 test('a table of many chunks has the same mark for each id as an array', () => {
   const { below } = seededRandom(historySeed)
