@@ -40,7 +40,15 @@ function seededIn(of: Sequence): number[] {
 
 function show(of: Sequence, element: number, content: Content): void {
   const order = { sequence: of[$.sequence], moves: of[$.moves] }
-  of[$.insertContent](showElements(order, { first: element, count: 1, isShown: false }), content, 0, 1)
+  const { site } = of[$.place]
+  const { observes } = site
+  // A text would take this for typing, and write to the separators that the typist has seen beside it.
+  site.observes = () => false
+  try {
+    of[$.insertContent](showElements(order, { first: element, count: 1, isShown: false }), content, 0, 1)
+  } finally {
+    site.observes = observes
+  }
 }
 
 /** Returns the content of a shown element. */

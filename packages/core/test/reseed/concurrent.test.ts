@@ -1,5 +1,6 @@
 /** Where two seeds agree, repeated edits merge as they would have on one seed. */
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
+import { insertTyped } from '../../src/containers/text.ts'
 import {
   Doc,
   defineSchema,
@@ -59,6 +60,27 @@ test.each([
   const [same, changed] = [1, 2].map((release) => reseeded(schema, [seedOf(1), ...theirs], [seedOf(release), ...mine]))
   same.stored.apply(same.own.snapshot())
   expect(changed.merged.toJSON()).toEqual(same.stored.toJSON())
+})
+
+const typing = (field: string, position: number, typed: string) => (root) => root[field].insert(position, typed)
+
+describe.each(['notes', 'body'])('in %s, beside a word that somebody has replaced', (field) => {
+  const replace = (root) => {
+    root[field].delete(11, 6)
+    insertTyped(root[field], 11, 'next')
+  }
+  test.each([
+    ['two insertions stay', [typing(field, 11, 'b '), typing(field, 11, 'a ')], 'a b next line'],
+    ['so do equal ones', [typing(field, 11, 'ha '), vote, typing(field, 14, 'ha ')], 'ha ha next line'],
+    ['so do those behind it', [typing(field, 17, ' ha'), vote, typing(field, 17, ' ha')], 'next ha ha line'],
+  ])('%s', (_, mine, line) => {
+    const { merged } = reseeded(schema, [seedOf(1), replace], [seedOf(2), ...mine])
+    expect(`${merged.root[field]}`.split('\n')[1]).toBe(line)
+  })
+
+  test('an edit elsewhere is the only change', () => {
+    expect(reseeded(schema, [seedOf(1), replace], [seedOf(2), vote]).changes).toHaveLength(1)
+  })
 })
 
 test.each([

@@ -30,5 +30,5 @@ export function reseeded<S extends FieldSpecs>(schema: Schema<S>, stored: Beginn
     base: [base],
   })
   const merged = load([base, ...changes], 'another')
-  return { merged, failed, own: load(history), stored: load([base]) }
+  return { merged, changes, failed, own: load(history), stored: load([base]) }
 }
