@@ -275,6 +275,20 @@ test('typing merges with that of others in the converted text', () => {
   expect(doc.root.notes.blocks()[0].runs[0]).toMatchObject({ text: 'Please', marks: { bold: true } })
 })
 
+test.each([
+  ['call you all soon on', 'call them early on Monday', 'call you all soon early on'],
+  ['call them Monday', 'call them on or Monday', 'call them or Monday'],
+  ['call them on', 'call them on this Monday', 'call them on this '],
+  ['call them onMonday', 'do call them on Monday', 'do call them onMonday'],
+])('a converted text %j merges with %j word by word', (bens, cats, both) => {
+  const { doc } = meet(
+    choosy,
+    ({ notes }) => notes.set(bens),
+    ({ words }) => words.set(cats),
+  )
+  expect(`${doc.root.words}`).toBe(both)
+})
+
 describe.each([
   ['text', choosy, 'words'],
   ['rich text', releases['rich text'], 'notes'],
