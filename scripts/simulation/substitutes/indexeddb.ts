@@ -19,7 +19,7 @@ const disk = () => indexedDB as unknown as Disk
 export const valuesInOrigin = async () => []
 export const watchAnchor = async () => 'anchor'
 export const pageDatabaseName = (name: string) => name
-export const format5Name = pageDatabaseName
+export const format5Name = (name: string) => `${name}-5`
 export const hasValues = async () => false
 export const openExisting = async () => undefined
 
@@ -29,4 +29,4 @@ export async function openPageStore(): Promise<object> {
 }
 
 export const openReader = async () => undefined
-export const openFormat5 = openReader
+export const openFormat5 = async () => undefined

@@ -77,10 +77,6 @@ function storageOf(options: BrowserStorageOptions, createsAnchor: boolean): Stor
       if (!bus) await becomeSoleTab(page)
       const isUsable = isImportOptional || (await store.values(NODES_PREFIX)).length > 0
       await (isUsable ? withTimeout(answerMsMax, migrate(page)).catch(console.warn) : migrate(page))
-      if (besideKeys().length > 0)
-        loadLater(() => import('./migrations/erased-elsewhere.ts'))
-          .then((loaded) => loaded.completeErasures(page))
-          .catch(console.warn)
       return store
     } catch (error) {
       await close()
@@ -109,7 +105,8 @@ function storageOf(options: BrowserStorageOptions, createsAnchor: boolean): Stor
 async function migrate(page: StoreInPage): Promise<void> {
   const { name, factory, answerMsMax } = page
   const found = Promise.all([name, format5Name(name)].map((each) => hasValues(factory, each)))
-  if (!(await withTimeout(answerMsMax, found)).includes(true) && earlierKeys(name).length === 0) return
+  if (!(await withTimeout(answerMsMax, found)).includes(true) && earlierKeys(name).length + besideKeys().length === 0)
+    return
   const { importEarlier } = await loadLater(() => import('./migrations/import-earlier.ts'))
   await importEarlier(page)
 }

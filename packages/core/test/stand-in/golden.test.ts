@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { Doc, type JsonValue, type OrMap } from '../../src/index.ts'
-import { holders, type Root, roof, schema } from '../format-2/board.ts'
-import { team } from '../format-2/users.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { holders, type Root, roof, schema } from '../revocable/board.ts'
+import { team } from '../revocable/users.ts'
 import { withoutOthers } from './losing.ts'
 
 interface Vector {

@@ -1,5 +1,6 @@
 /** Imports what earlier releases have stored in a browser. `../DESIGN.md` describes the steps. */
 import type { StoreInPage } from '../anchor.ts'
+import { completeErasures } from './erased-elsewhere.ts'
 import { importOwnedDatabase } from './owned-database.ts'
 import { importSharedDatabase } from './shared-database.ts'
 
@@ -13,4 +14,5 @@ export async function importEarlier(page: StoreInPage): Promise<void> {
   } finally {
     release?.()
   }
+  completeErasures(page).catch(console.warn)
 }
