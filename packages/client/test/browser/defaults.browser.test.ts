@@ -43,7 +43,7 @@ test('a page uses its origin and stores its edits, under a name that outlasts lo
   await first.add('kept')
   const nodeId = await first.nodeId()
   expect(await first.app.evaluate((it) => it.context.url)).toBe(new URL(pages.url).origin)
-  expect(await databasesOf(first.page)).toEqual(['joinery-files', 'joinery-6:acme'])
+  expect(await databasesOf(first.page)).toEqual(['joinery-6:acme', 'joinery-files'])
   await first.page.evaluate(() => localStorage.clear())
   await first.page.close()
   const next = await openTab()
@@ -67,7 +67,7 @@ test('erasing a storage closes its clients in all tabs, and leaves only the data
   await first.page.evaluate(() => new Promise((resolve) => indexedDB.open('acme').addEventListener('success', resolve)))
   await first.page.evaluate(`eraseStorage('acme')`)
   await expect(second.add('later')).rejects.toThrow('closed')
-  expect(await databasesOf(first.page)).toEqual(['acme', 'joinery-files', 'joinery-6:other'])
+  expect(await databasesOf(first.page)).toEqual(['acme', 'joinery-6:other', 'joinery-files'])
   for (const { page } of [first, second])
     await expect
       .poll(() => page.evaluate(() => Object.keys({ ...localStorage, ...sessionStorage })))

@@ -8,7 +8,7 @@ import { createContext, runInContext } from 'node:vm'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
-import type * as Core from '../../../core/src/index.ts'
+import * as Core from '../../../core/src/index.ts'
 import type * as KeyValue from '../../../storage/src/key-value.ts'
 import type * as Sdk from '../../src/index.ts'
 import { openSocket } from '../../src/node.ts'
@@ -50,10 +50,11 @@ function load(): Bundle {
 }
 
 it('syncs a document in a bare context', async () => {
-  const { createClient, defineSchema, list, orMap, text } = load()
-  const schema = defineSchema({ steps: list<string>(), notes: text(), people: orMap(text()) })
-  const bare = createClient({ url: server.url, tenant: 'acme', nodeId: 'bare', openSocket, randomBytes })
-  const doc = bare.open('recipe', schema)
+  const schemaOf = ({ defineSchema, list, orMap, text }: typeof Core) =>
+    defineSchema({ steps: list<string>(), notes: text(), people: orMap(text()) })
+  const bundled = load()
+  const bare = bundled.createClient({ url: server.url, tenant: 'acme', nodeId: 'bare', openSocket, randomBytes })
+  const doc = bare.open('recipe', schemaOf(bundled))
   await doc.ready
   doc.change(({ steps, notes, people }) => {
     steps.push('Mischen', 'Backen')
@@ -64,7 +65,7 @@ it('syncs a document in a bare context', async () => {
   doc.change(({ people }) => people.open('ben').insert(0, 'again'))
   await doc.saved()
 
-  const other = client(server.url, 'other').open('recipe', schema)
+  const other = client(server.url, 'other').open('recipe', schemaOf(Core))
   await other.loaded
   expect(other.toJSON()).toEqual(JSON.parse(JSON.stringify(doc.toJSON())))
   expect(other.toJSON().notes).toBe('Süß 🍰 '.repeat(100))

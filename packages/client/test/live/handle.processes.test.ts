@@ -154,6 +154,8 @@ describe('select', () => {
 
   it('by function is called when what it reads is another, and runs only when a field it read changed', async () => {
     const doc = await offline()
+    // Reads are tracked once a document has a list, a map or a tree.
+    doc.change((root) => root.items.push('first'))
     const seen: unknown[] = []
     let runs = 0
     doc.select(
