@@ -37,7 +37,7 @@ export interface PageState {
 }
 
 export interface SdkPage {
-  /** Answers the code of what went wrong. */
+  /** Resolves to the error code, if any. */
   start(options: StartOptions): Promise<string | undefined>
   /** One change for each. */
   edit(labels: readonly string[]): void
@@ -46,7 +46,7 @@ export interface SdkPage {
   /** Edits at random until `stop` or `EDITS_MAX`, and tells `globalThis.report` what is saved under the name. */
   run(seed: number, name: string): void
   stop(): void
-  /** Answers the code of what went wrong. */
+  /** Resolves to the error code, if any. */
   saved(): Promise<string | undefined>
   durable(): Promise<void>
   /** Keeps what is written into the storage from becoming durable, until `releaseWrites`. */
@@ -58,9 +58,9 @@ export interface SdkPage {
   others(): readonly unknown[]
   undo(): boolean
   discard(): Promise<void>
-  /** Answers the code of what went wrong. */
+  /** Resolves to the error code, if any. */
   forget(id: string, options?: ForgetOptions): Promise<string | undefined>
-  /** Answers the code of what went wrong. */
+  /** Resolves to the error code, if any. */
   erase(name: string): Promise<string | undefined>
   state(): Promise<PageState>
   close(): Promise<void>

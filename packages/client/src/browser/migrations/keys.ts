@@ -9,7 +9,7 @@ export function earlierKeys(name: string, kinds: readonly (typeof KINDS)[number]
   return texts ? kinds.flatMap((kind) => keysIn(texts, `joinery-${kind}:${name}/["`).sort()) : []
 }
 
-/** Goes on with the name of a storage that was imported while earlier tabs were open. */
+/** The key prefix that marks a storage as imported while earlier tabs were open. The storage's name follows. */
 export const BESIDE = 'joinery-beside:'
 
 export function besideKeys(): string[] {
