@@ -7,9 +7,9 @@ import { report } from './size/report.mjs'
 
 /** `all` includes the code that migrates stored data, which loads only if a browser has such data. */
 const budgets = [
-  { page: 'text', bundler: 'esbuild', first: 108_200, all: 113_700 },
+  { page: 'text', bundler: 'esbuild', first: 108_200, all: 113_800 },
   { page: 'text', bundler: 'Vite', first: 104_000, all: 109_400 },
-  { page: 'text', bundler: 'webpack', first: 109_200, all: 114_400 },
+  { page: 'text', bundler: 'webpack', first: 109_200, all: 114_500 },
   { page: 'a list of records', bundler: 'esbuild', first: 120_700, all: 126_200 },
 ]
 

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { createContext, runInContext } from 'node:vm'
 import { build } from 'esbuild'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { closedUrl } from '../../../../scripts/vitest/closed-port.ts'
 import * as Core from '../../../core/src/index.ts'
 import type * as KeyValue from '../../../storage/src/key-value.ts'
@@ -48,6 +48,17 @@ function load(): Bundle {
   runInContext(bundle, context)
   return runInContext('joinery', context) as Bundle
 }
+
+it('refuses the schema of a bundle outside it, and the reverse', () => {
+  const bundled = load()
+  const bare = bundled.createClient({ url: server.url, tenant: 'acme', nodeId: 'mixed', openSocket, randomBytes })
+  onTestFinished(() => bare.close())
+  const refusal = expect.objectContaining({ code: 'CORE_SCHEMA_INVALID' })
+  expect(() => bare.open('mixed', Core.defineSchema({ notes: Core.text() }))).toThrow(refusal)
+  expect(() => client(server.url, 'mixed').open('mixed', bundled.defineSchema({ notes: bundled.text() }))).toThrow(
+    refusal,
+  )
+})
 
 it('syncs a document in a bare context', async () => {
   const schemaOf = ({ defineSchema, list, orMap, text }: typeof Core) =>

@@ -200,7 +200,8 @@ export class Text extends TextContent {
 
   override insert(position: number, text: string): void {
     // A program's edits of a plain text write no separators, which would make source code a quarter larger.
-    if (this.observer || this[$.place].site.observes) this[$.insertTyped](position, text)
+    const { site } = this[$.place]
+    if (this.observer || site.observes || site.separates) this[$.insertTyped](position, text)
     else this.#insertPlain(position, text)
   }
 
@@ -250,7 +251,8 @@ export class Text extends TextContent {
   }
 
   #mayReplace(): boolean {
-    return this.#deleted !== undefined || this[$.place].site.observes !== undefined
+    const { site } = this[$.place]
+    return this.#deleted !== undefined || site.observes !== undefined || site.separates !== undefined
   }
 
   /** Returns false if an insertion replaces nothing. Otherwise returns what it replaces, if that is known. */
@@ -261,6 +263,7 @@ export class Text extends TextContent {
     if (site.format === 1 || !this.#isInsertion(position, text) || text.trim() === '') return false
     if (isReproducible(this)) return false
     const link = deleted !== undefined && sideOf(this, deleted, false) === position && this.#linkAt(position, deleted)
+    if (link === false && site.separates?.(this, position, text)) return undefined
     // A request that was based on an earlier version may find its word replaced already.
     const unseen = site.observes && link === false && this.#spacing?.at(position).find((unit) => !sees(site, unit))
     return unseen ? this.#spacing?.linkLike(unseen) : link

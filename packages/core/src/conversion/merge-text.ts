@@ -35,7 +35,8 @@ export function mergeText({ before, after, stored }: Texts, spec: Spec): void {
   const isAlone = isSame(base, theirs)
   const [was, is, to] = [before, after, stored].map(unitsOf)
   const shared = !isAlone && was && to && sharedChanges(to, `${was}`, `${is ?? ''}`)
-  write(stored, spec, isAlone ? mine : merged(spec, base, theirs, mine))
+  if (isAlone) write(stored, spec, mine)
+  else writeApart(stored, spec, merged(spec, base, theirs, mine))
   if (shared) writeShared(to, shared)
 }
 
@@ -46,6 +47,20 @@ const unitsOf = (text: Container | undefined) =>
 function write(text: Container, spec: Spec, value: Value): void {
   if (spec.tag === tags.text) rewriteAroundWords(text as TextContent, `${value ?? ''}`)
   else (spec as FillingSpec<unknown>).fill(text, value ?? {})
+}
+
+/** Others may have deleted the space behind a new word. Separators then keep it from joining a concurrent word. */
+function writeApart(text: Container, spec: Spec, value: Value): void {
+  const { site } = text[$.place]
+  site.separates = (units, at, inserted) => {
+    const continuesWord = at > 0 && needsSpace(units.slice(at - 1, at)) && needsSpace(inserted.charAt(0))
+    return !continuesWord && needsSpace(inserted.slice(-1)) && !needsSpace(units.slice(at, at + 1))
+  }
+  try {
+    write(text, spec, value)
+  } finally {
+    site.separates = undefined
+  }
 }
 
 /** A diff may match spaces instead of a word. Written again, that word would pass what others have typed beside it. */

@@ -25,6 +25,7 @@ import type { Patch, Path } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
 import { jsonBy } from '../kernel/spec.ts'
 import { explain } from '../platform/platform.ts'
+import { thisCopy } from '../platform/uses.ts'
 import { type ChangeRecord, checkIncarnation, checkNote, copyOf } from './change.ts'
 import { ChangeWriter, NO_NOTE } from './change-writer.ts'
 import type {
@@ -55,6 +56,7 @@ export class BareDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = Js
     super()
     const { schema, incarnation, types = typesIn(schema) } = options
     checkIncarnation(incarnation)
+    if (schema && schema[$.madeBy] !== thisCopy) refuse('CORE_SCHEMA_INVALID', 'the page has two copies of Joinery')
     this.#schema = schema
     this.#replica = new Replica(options, types, schema)
     this.#site = this.#replica.site

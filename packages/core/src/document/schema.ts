@@ -18,6 +18,7 @@ import { type HandleOf, recordSpecs, requireResettable, type Spec, type TreeSpec
 import { rewriteNodes } from '../map/rewrite.ts'
 import type { Unless } from '../mistakes.ts'
 import { explain } from '../platform/platform.ts'
+import { thisCopy } from '../platform/uses.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { DisableWinsFlag } from '../types/disable-wins-flag.ts'
 import { EnableWinsFlag } from '../types/enable-wins-flag.ts'
@@ -249,6 +250,7 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
 export function recordSpec<S extends FieldSpecs>(fields: S): StructSpec<S> {
   const View = viewOf(fields)
   const spec: StructSpec<S> = {
+    [$.madeBy]: thisCopy,
     tag: tags.struct,
     fields,
     resettable: Object.values(fields).every((field) => field.resettable),

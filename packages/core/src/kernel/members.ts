@@ -100,6 +100,7 @@ export const lacksParent: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */
 export const latest: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */ explain('latest'))
 export const learnRestored: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */ explain('learnRestored'))
 export const loadContent: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */ explain('loadContent'))
+export const madeBy: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */ explain('madeBy'))
 export const mentions: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */ explain('mentions'))
 export const merge: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */ explain('merge'))
 export const moves: unique symbol = /* @__PURE__ */ member(/* @__PURE__ */ explain('moves'))

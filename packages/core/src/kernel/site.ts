@@ -70,6 +70,8 @@ export class Site {
   resuming = false
   /** Tests whether the author of the current change had seen a dot. Undefined if the author had seen all dots. */
   observes: ((dot: number) => boolean) | undefined
+  /** Tests whether an insertion that replaces nothing must stay apart from concurrent words. @internal */
+  separates: ((text: Pick<string, 'slice'>, position: number, inserted: string) => boolean) | undefined
   /** The local actor, plus any earlier actors of the same user that the undo manager knows about. */
   get selves(): Set<number> {
     this.#selves ??= new Set([SELF])

@@ -19,6 +19,8 @@ export interface Spec<H = unknown> {
   readonly inner?: readonly Spec[]
   /** The fields, if this is a struct. */
   readonly fields?: Readonly<Record<string, Spec>>
+  /** For a struct, the copy of this package that has defined it. @internal */
+  readonly [$.madeBy]?: object | false
   /** Creates an empty container of this type at a place in a document. */
   create(place: Place): Container
   /** Returns the handle for a container of this type, whether created locally or received. */

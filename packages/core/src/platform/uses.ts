@@ -6,6 +6,9 @@
  */
 import { isBundledPage } from './platform.ts'
 
+/** Identifies this copy of the package in a page. Other copies are interchangeable. */
+export const thisCopy: object | false = isBundledPage && {}
+
 export let usesSeeds: boolean = !isBundledPage
 export let usesMigrations: boolean = !isBundledPage
 /** Whether a list, a map or a tree has been created. */

@@ -289,6 +289,19 @@ test.each([
   expect(`${doc.root.words}`).toBe(both)
 })
 
+test.each([
+  ['text', choosy, 'words'],
+  ['rich text', releases['rich text'], 'notes'],
+])('a converted word of a %s that has lost its spaces does not join a concurrent one', (_, schema, field) => {
+  const { doc, history } = meet(
+    schema,
+    ({ notes }) => notes.set('ring them on Monday'),
+    (root) => root[field].delete(0, 'call them on Monday'.length),
+  )
+  doc.apply(open('dan', schema, history).change((root) => root[field].insert(0, 'soon')))
+  expect(`${doc.root[field]}`).toMatch(/^(ring soon|soon ring)$/)
+})
+
 describe.each([
   ['text', choosy, 'words'],
   ['rich text', releases['rich text'], 'notes'],
