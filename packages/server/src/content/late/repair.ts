@@ -48,7 +48,7 @@ function repair(target: RichText, moments: Moments): void {
   const markers = deletedAmongDeleted(moments, blocks)
   for (const position of markers) target.delete(position, 1)
   if (markers.length > 0) repair(target, { ...moments, merged: new Identified(target) })
-  else writeMerged(target, moments.merged.lines, blocks)
+  else writeMerged(target, moments.merged, blocks)
 }
 
 /**

@@ -87,7 +87,10 @@ function deleteIn(versions: Versions, line: Line, isKept: (unit: number) => bool
  */
 function leftovers(versions: Versions, kept: Int32Array): number[] {
   const { base, shown, sent } = versions
-  return range(1, shown.length).flatMap((unit) => {
+  const beforeHidden = range(1, shown.length).filter(
+    (unit) => versions.shownInBase(unit + 1) !== versions.shownInBase(unit) + 1,
+  )
+  return beforeHidden.flatMap((unit) => {
     if (shown.runAt(unit) === undefined || versions.shownInBase(unit) === NONE) return []
     if (versions.shownInBase(unit + 1) === NONE && shown.runAt(unit + 1) !== undefined) return []
     const hidden = hiddenBy(versions, unit + 1, unit + 1)
@@ -155,8 +158,9 @@ function insertions(
   // The insertion points after the last unmoved line and after the last moved line.
   let [anchor, movedAnchor] = [NONE, NONE]
   for (const line of sent.lines) {
-    const anchors = range(line.start, line.end).map(anchorOf)
-    const sources = new Set(anchors.filter((unit) => unit !== NONE).map((unit) => current.lineAt(unit)))
+    const sources = new Set<Line>()
+    for (let unit = line.start; unit < line.end; unit += 1)
+      if (anchorOf(unit) !== NONE) sources.add(current.lineAt(anchorOf(unit)))
     const path = wrappers.stored(line.block.inside)
     // Insert a new block after all current content of the previous block, including concurrent additions.
     const isAtEnd = anchor !== NONE && lastKept.get(current.lineAt(anchor)) === anchor
@@ -188,7 +192,7 @@ function insertions(
 
 /** Maps each index in `shown` to its insertion anchor: the index in `current` that new text should follow. */
 function anchorsOf(versions: Versions): Int32Array {
-  const anchors = Int32Array.from({ length: versions.shown.length }, (_, unit) => versions.shownInCurrent(unit))
+  const anchors = new Int32Array(versions.shown.length).map((_, unit) => versions.shownInCurrent(unit))
   for (const stretch of versions.shown.lines.flatMap((line) => standIns(versions, line))) {
     const last = versions.baseInCurrent(hiddenIn(versions, stretch).at(-1) ?? NONE)
     for (const unit of stretch) anchors[unit] = last

@@ -26,19 +26,26 @@ export class FlatText<B extends Block = Block> {
   readonly lines: Line<B>[] = []
   /** The flattened text, with a line feed for each block marker. */
   readonly text: string
-  readonly #lineAt: Line<B>[] = []
-  readonly #runAt: (Run | undefined)[] = []
+  readonly #runs: Run[] = []
+  /** For each unit, the index of its line and that of its run. */
+  readonly #lineAt: Int32Array
+  readonly #runAt: Int32Array
 
   constructor(blocks: readonly B[]) {
     const texts = blocks.map(({ runs }) => `\n${runs.map(({ text }) => text).join('')}`)
     this.text = texts.join('')
+    this.#lineAt = new Int32Array(this.length)
+    this.#runAt = new Int32Array(this.length).fill(NONE)
+    let end = 0
     for (const [index, block] of blocks.entries()) {
-      const start = this.#runAt.length
-      const line = { block, index, start, end: start + (texts[index] as string).length }
-      this.lines.push(line)
-      this.#runAt.push(undefined)
-      for (const run of block.runs) for (let i = 0; i < run.text.length; i += 1) this.#runAt.push(run)
-      while (this.#lineAt.length < line.end) this.#lineAt.push(line)
+      const start = end
+      end += 1
+      for (const run of block.runs) {
+        this.#runAt.fill(this.#runs.push(run) - 1, end, end + run.text.length)
+        end += run.text.length
+      }
+      this.#lineAt.fill(index, start, end)
+      this.lines.push({ block, index, start, end })
     }
   }
 
@@ -47,19 +54,20 @@ export class FlatText<B extends Block = Block> {
   }
 
   lineAt(unit: number): Line<B> {
-    return this.#lineAt[unit] as Line<B>
+    return this.lines[this.#lineAt[unit] ?? NONE] as Line<B>
   }
 
   /** Returns the text run at an index, or undefined for a block marker or an out-of-range index. */
   runAt(unit: number): Run | undefined {
-    return this.#runAt[unit]
+    const run = this.#runAt[unit] ?? NONE
+    return run === NONE ? undefined : this.#runs[run]
   }
 }
 
 /** Returns the integers from `from` up to, but not including, `to`. */
 export function range(from: number, to: number): number[] {
-  const numbers: number[] = []
-  for (let number = from; number < to; number += 1) numbers.push(number)
+  const numbers = new Array<number>(Math.max(0, to - from))
+  for (let number = from; number < to; number += 1) numbers[number - from] = number
   return numbers
 }
 

@@ -3,17 +3,14 @@ import type { PlacedBlock, RichText } from '@joinery/core'
 import { writeBlocks } from '@joinery/core/internal'
 import { ascending, type TextChange } from '@joinery/core/internal/diff'
 import { homesOf } from './deleted-cells.ts'
-import { type Line, type MergedBlock, NONE, range } from './flat-text.ts'
+import { type FlatText, type Line, type MergedBlock, NONE } from './flat-text.ts'
 
 /** With more moved lines than this, they are written again. Each move is stored as a format and slows later moves. */
 const MOVES_MAX = 1_000
 
-/** Edits `target`, which consists of `lines`, so that its content equals `blocks`. */
-export function writeMerged(
-  target: RichText,
-  lines: readonly Line<PlacedBlock>[],
-  blocks: readonly MergedBlock[],
-): void {
+/** Edits `target`, which `current` describes, so that its content equals `blocks`. */
+export function writeMerged(target: RichText, current: FlatText<PlacedBlock>, blocks: readonly MergedBlock[]): void {
+  const { lines } = current
   if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
   const firsts = new Map(
     blocks.flatMap(({ sources }, at) => sources.map(({ index }) => [index, at] as const)).reverse(),
@@ -28,12 +25,26 @@ export function writeMerged(
       const written = blocks.slice(first, first + next.split('\n').length)
       if (target.length === 0 || written.some(({ units, unchanged }) => !units || (unchanged && old === next)))
         return undefined
-      const stored = sources.map((source) => lines[source] as Line).flatMap(({ start, end }) => range(start, end))
-      const offsets = new Map(stored.map((unit, i) => [unit, i - 1]))
-      const kept = written.flatMap(({ units = [] }) => units.map((unit) => offsets.get(unit) ?? NONE))
+      const offsetOf = offsetsIn(current, sources)
+      const kept = written.flatMap(({ units = [] }) => units.map(offsetOf))
       return changesAround(kept.slice(1), old, next)
     },
   })
+}
+
+/** Returns a function that finds a unit in the joined text of some lines, or returns `NONE`. */
+function offsetsIn(text: FlatText, sources: readonly number[]): (unit: number) => number {
+  const shifts = new Map<Line, number>()
+  let offset = -1
+  for (const source of sources) {
+    const line = text.lines[source] as Line
+    shifts.set(line, offset - line.start)
+    offset += line.end - line.start
+  }
+  return (unit) => {
+    const shift = shifts.get(text.lineAt(unit))
+    return shift === undefined ? NONE : unit + shift
+  }
 }
 
 function originsOf(blocks: readonly MergedBlock[]): number[][] {

@@ -29,5 +29,5 @@ export function mergeInto(target: RichText, { base, shown, sent, repair = (block
   const grids = changedGrids(versions, wrappers)
   const merged = mergedBlocks(versions, wrappers, edits, grids)
   const blocks = repair(withoutDeletedCells(merged, versions, edits, (table) => grids.has(table)))
-  writeMerged(target, versions.current.lines, blocks)
+  writeMerged(target, versions.current, blocks)
 }

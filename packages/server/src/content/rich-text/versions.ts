@@ -6,7 +6,7 @@ import type { Alignment } from './align.ts'
 import { alignShown } from './align-shown.ts'
 import { alignStructure } from './align-structure.ts'
 import { emptyCells } from './empty-cells.ts'
-import { FlatText, type Line, NONE } from './flat-text.ts'
+import { FlatText, type Line, NONE, range } from './flat-text.ts'
 import { idsOf } from './identified.ts'
 
 export class Versions {
@@ -37,7 +37,7 @@ export class Versions {
     })
     this.#baseInCurrent =
       base === current || base === undefined
-        ? Int32Array.from({ length: this.base.length }, (_, unit) => unit)
+        ? new Int32Array(range(0, this.base.length))
         : matchIds(idsOf(base, this.base), idsOf(current, this.current))
     keepPlaces(this.#baseInCurrent, emptyCells(this.base, this.current))
     this.#old = new Set(this.base.lines.map(({ start }) => this.baseInCurrent(start)))
@@ -97,7 +97,7 @@ function matchIds(before: readonly string[], after: readonly string[]): Int32Arr
 /** Matches each empty table cell with the cell now in its position, replacing any conflicting match. */
 function keepPlaces(matched: Int32Array, successors: ReadonlyMap<Line, Line | undefined>): void {
   const taken = new Set(Array.from(successors.values(), (line) => line?.start))
-  for (const [unit, match] of matched.entries()) if (taken.has(match)) matched[unit] = NONE
+  for (let unit = 0; unit < matched.length; unit += 1) if (taken.has(matched[unit])) matched[unit] = NONE
   for (const [{ start, end }, successor] of successors) {
     if (matched.subarray(start + 1, end).every((unit) => unit === NONE)) matched[start] = successor?.start ?? NONE
   }
