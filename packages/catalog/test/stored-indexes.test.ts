@@ -1,8 +1,10 @@
 /** A catalog that opens stored indexes answers like one that reads its documents, whatever became of the indexes. */
+import { crc32 } from 'node:zlib'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { formerlyPacked } from '../../query/test/formerly-packed.ts'
 import { memoryNetwork } from '../../transport/test/support/memory-network.ts'
 import { type Catalog, catalogLoaded, type EntryKey } from '../src/index.ts'
 import { conflictsLoaded } from '../src/internals.ts'
@@ -114,6 +116,22 @@ test('a catalog starts and answers whichever name in an index is damaged', async
     expect(again.query({ sort: 'size' }).items.map(({ id }) => id)).toEqual(['i0', 'i1', 'i2'])
     await again.stop()
   }
+})
+
+test('an index of 0.4.0, which lacks words, is replaced', async () => {
+  const store = closing(memoryStore())
+  const first = await catalog('a', { store })
+  await first.add({ kind: 'images', id: 'i' }, { v: 'u\u0308' })
+  await first.stop()
+  const [{ name, value }] = (await store.values(INDEX)) as [{ name: string; value: string }]
+  const current = JSON.parse(value)
+  const about = JSON.stringify({ ...JSON.parse(current.about), format: '1/64/256/64' })
+  const packed = { ...current.packed, images: { ...formerlyPacked, numbers: formerlyPacked.numbers.toBase64() } }
+  await store.setValue(name, JSON.stringify({ about, sum: crc32(about), packed }))
+  const again = await catalog('a', { store, early: true })
+  expect(again.query({ q: 'ü' }).items).toMatchObject([{ id: 'i' }])
+  await again.stop()
+  expect(JSON.parse((await store.value(name)) as string).packed).toEqual(current.packed)
 })
 
 /** A store that notes which documents are read. */

@@ -188,7 +188,7 @@ describe('a written table', () => {
       metadata: { ...metadata, name: 'Größe', at: '2026-01-02T10:00:00Z', port: '80' },
     }
     expect(tableText(['id'], [row])).toBe(
-      '\ufeffid,metadata.at:json,metadata.day:json,metadata.formula:json,metadata.gene:json,metadata.guid:json,metadata.name,metadata.port,metadata.size:json,metadata.zip:json\r\n' +
+      '\ufeffid,metadata.at:json,metadata.day:json,metadata.formula:json,metadata.gene:json,metadata.guid:json,metadata.name,metadata.port:text,metadata.size:json,metadata.zip:json\r\n' +
         'vm-1,"""2026-01-02T10:00:00Z""","""2026-01-02""","""=1+1""","""SEPT2""","""11436577327154390729""",Größe,80,7,"""007"""\r\n',
     )
   })
@@ -258,17 +258,24 @@ test('reads numbers in the formats of spreadsheets', async () => {
   }
 })
 
+const entries = { ...machines, table: { ...machines.table, othersAreMetadata: true } }
+
 test.each([
-  ['id,size,name\na,8,x\nb,,7\nc,-1.5,y\n', ['name the column "size:json".']],
-  ['id;metadata.size\na;1,5\n', ['name the column "metadata.size:json".']],
-  ['id,size:json,cpuCores,zip,phone,serial,empty\na,8,2,007,+41,9007199254740993,\n', []],
-  ['{"id":"a","metadata":{"size":"8"}}', []],
-])('warns of numbers that are read as text in %j', async (content, advice) => {
-  const [path, warnings] = [join(temporaryDirectory(), 'file'), [] as string[]]
-  writeFileSync(path, content)
-  const shape = { ...machines, table: { ...machines.table, othersAreMetadata: true } }
-  await readRecords(path, shape, (message) => warnings.push(message))
-  expect(warnings).toEqual(advice.map((text) => expect.stringContaining(text)))
+  ['id,size,name\n1,8,x\n2,,7\n3,-1.5,y\n', [{ size: 8, name: 'x' }, { name: '7' }, { size: -1.5, name: 'y' }]],
+  ['id;metadata.size\n1;1,5\n', [{ size: 1.5 }]],
+  ['id,v:text,w:json\n1,22.10,1.50\n', [{ v: '22.10', w: 1.5 }]],
+  ['id,zip,phone,serial\n1,007,+41,9007199254740993\n', [{ zip: '007', phone: '+41', serial: '9007199254740993' }]],
+])('reads the columns of %j that have only quantities as numbers', async (content, all) => {
+  expect(await read(content, entries)).toEqual(all.map((metadata, i) => ({ id: `${i + 1}`, metadata })))
+})
+
+test('refuses to guess whether 22.10 is a number', async () => {
+  expect(await refusal('id,version\na,22.04\nb,22.10\n', entries)).toMatch(/^line 3: .*":json" or ":text"/)
+})
+
+test('writes digits that are text so that they are read as text', async () => {
+  const metadata = { zip: '8001', size: 8, 'a:text': 'x' }
+  expect(await read(tableText(['id'], [{ texts: { id: 'a' }, metadata }]), entries)).toEqual([{ id: 'a', metadata }])
 })
 
 test('reads numbers and truth values in a JSON column as a spreadsheet saves them', async () => {

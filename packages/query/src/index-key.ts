@@ -30,7 +30,13 @@ export function parseDate(text: string): number | undefined {
   const [, day, time = '00:00', hours, minutes] = ISO.exec(text) ?? []
   if (day === undefined) return undefined
   const ms = Date.parse(`${day}T${time}${hours ? `${hours}:${minutes}` : 'Z'}`)
-  return Number.isNaN(ms) ? undefined : ms
+  // `Date.parse` rolls a day beyond the end of a month over into the next month.
+  return Number.isNaN(ms) || new Date(day).getUTCDate() !== Number(day.slice(8)) ? undefined : ms
+}
+
+/** Whether a text has the form of a date, but names a day or time that does not exist. */
+export function isImpossibleDate(text: string): boolean {
+  return ISO.test(text) && parseDate(text) === undefined
 }
 
 export function dateKey(ms: number): IndexKey {
@@ -49,9 +55,9 @@ export function textKey(text: string): string {
   return TEXT + foldCase(text)
 }
 
-/** Returns the start of `textKey`. Folds one extra unit, which may complete a surrogate pair. */
+/** Returns the start of `textKey`. Folding composes up to four units into one. */
 function shortTextKey(text: string): string {
-  return TEXT + foldCase(text.slice(0, TEXT_UNITS_MAX + 1)).slice(0, TEXT_UNITS_MAX)
+  return TEXT + foldCase(text.slice(0, 4 * (TEXT_UNITS_MAX + 1))).slice(0, TEXT_UNITS_MAX)
 }
 
 /** Returns a case-preserving text key, for locale-aware sorting. */

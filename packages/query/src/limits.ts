@@ -16,10 +16,6 @@ export const queryLimits = {
    * limit is reached, any further phrase or unindexed field causes the query to be rejected.
    */
   queryLooksMax: 4_000_000,
-  /** Maximum number of words per value in the full-text index. Further words are not indexed. */
-  valueWordsMax: 64,
-  /** Maximum number of words per entry in the full-text index, across all its values. */
-  entryWordsMax: 256,
   /** Maximum word length. Longer words are truncated, in entries and queries alike. */
   wordUnitsMax: 64,
 } as const

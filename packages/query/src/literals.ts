@@ -8,6 +8,7 @@ import {
   dateKey,
   datePrefixKey,
   type IndexKey,
+  isImpossibleDate,
   type KeyRange,
   NULL_KEY,
   parseDate,
@@ -16,6 +17,7 @@ import {
 import type { Operator } from './lexer.ts'
 
 const number = /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i
+const withUnit = /^[-+]?\d*\.?\d+[a-z%]+$/i
 const month = /^\d{4}-\d{2}$/
 const day = /^\d{4}-\d{2}-\d{2}$/
 const DAY_MS = 86_400_000
@@ -87,10 +89,13 @@ export function beginningWith(prefix: string): KeyRange {
   return { min: { key: prefix, inclusive: true }, max: { key: `${prefix}\uffff`, inclusive: false } }
 }
 
-/** Finds a bound that has more digits than a double can hold. */
-export function inexactBound(operator: Operator, text: string): string | undefined {
+/** Finds an unquoted value that only seems to be a date or a number, or has more digits than a double can hold. */
+export function misleadingValue(operator: Operator, text: string): string | undefined {
   const bounds = operator === ':' ? (boundsOf(text) ?? []) : [text]
-  return bounds.find((bound) => number.test(bound) && !isExactNumber(bound))
+  return (
+    [text, ...bounds].find(isImpossibleDate) ??
+    bounds.find((bound) => (number.test(bound) ? !isExactNumber(bound) : withUnit.test(bound)))
+  )
 }
 
 /** A comparison only matches values of the same type: a number is neither greater nor less than a string. */

@@ -15,7 +15,7 @@ import type { Expression } from './expression.ts'
 import { foldCase } from './fold-case.ts'
 import { type Operator, type Token, tokensOf } from './lexer.ts'
 import type { QueryLimits } from './limits.ts'
-import { idRangeOf, inexactBound, rangesOf } from './literals.ts'
+import { idRangeOf, misleadingValue, rangesOf } from './literals.ts'
 import { wordsIn } from './words.ts'
 
 export type ParseLimits = Pick<QueryLimits, 'queryBytesMax' | 'queryTermsMax' | 'queryDepthMax' | 'wordUnitsMax'>
@@ -170,8 +170,7 @@ function comparison(field: string, operator: Operator, { type, text, at }: Token
   const noRange = (): never => refuse(`${JSON.stringify(text)} is not a valid range`, at)
   if (field === 'id') return { type: 'id', range: idRangeOf(operator, text, isQuoted) ?? noRange() }
   if (operator === ':' && text === '*' && !isQuoted) return { type: 'has', field }
-  const inexact = isQuoted ? undefined : inexactBound(operator, text)
-  if (inexact !== undefined)
-    refuse(`${inexact} has too many digits for a number: put it in quotes to search for text`, at)
+  const value = isQuoted ? undefined : misleadingValue(operator, text)
+  if (value !== undefined) refuse(`${value} is not a date or an exact number: put it in quotes to search for text`, at)
   return { type: 'field', field, ranges: rangesOf(operator, text, isQuoted) ?? noRange() }
 }

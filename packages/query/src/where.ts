@@ -2,7 +2,7 @@
 import type { EntryFields } from './entry.ts'
 import { QueryError } from './errors.ts'
 import type { Expression } from './expression.ts'
-import type { KeyRange } from './index-key.ts'
+import { isImpossibleDate, type KeyRange } from './index-key.ts'
 import type { Operator } from './lexer.ts'
 import { beginningWith, idRangeOf, rangesEqualTo, rangesOf, textsAndDatesLike } from './literals.ts'
 import { type ParseLimits, parseQuery } from './parse.ts'
@@ -92,6 +92,7 @@ const OPERATORS: ReadonlyMap<string, Operator> = new Map([
 function compared(field: string, operator: Operator, value: string | number): Expression {
   const text = String(value)
   if (field === 'id') return inRanges(field, [idRangeOf(operator, text, true) ?? {}])
+  if (isImpossibleDate(text)) refuse(`${text} is not a date`)
   return inRanges(field, rangesOf(operator, text, typeof value === 'string') ?? [])
 }
 

@@ -59,12 +59,12 @@ interface Value {
 
 export class IndexValues {
   readonly #store: Pick<Store, 'value' | 'setValue'>
-  /** The format id. Includes the word limits, because they determine which words are indexed. */
+  /** The format id. Includes the limit of a word's length, which determines the indexed words. */
   readonly #format: string
 
   constructor(store: Pick<Store, 'value' | 'setValue'>, limits: CatalogLimits) {
     this.#store = store
-    this.#format = [FORMAT, limits.valueWordsMax, limits.entryWordsMax, limits.wordUnitsMax].join('/')
+    this.#format = `${FORMAT}/${limits.wordUnitsMax}`
   }
 
   async read(shard: Shard): Promise<StoredIndex | undefined> {

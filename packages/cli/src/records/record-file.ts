@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib'
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { UsageError } from '../failures/failure.ts'
 import { jsonRecords } from './json-records.ts'
-import type { FileRecord, RecordShape, Warn } from './record.ts'
+import type { FileRecord, RecordShape } from './record.ts'
 import { tableRecords } from './table-records.ts'
 
 const STDIN = '-'
@@ -21,10 +21,10 @@ const otherFormats: readonly (readonly [string, string])[] = [
  * Reads records from a file or standard input. The result can be iterated repeatedly. For invalid input, this function
  * or the iteration throws a `UsageError` with the line number.
  */
-export async function readRecords(path: string, shape: RecordShape, warn?: Warn): Promise<Iterable<FileRecord>> {
+export async function readRecords(path: string, shape: RecordShape): Promise<Iterable<FileRecord>> {
   const text = textOf(path, decompressed(path, await bytesOf(path)))
   if (text.trim() === '') return []
-  return /^\s*[[{]/.test(text) ? jsonRecords(text, shape) : tableRecords(text, shape, warn)
+  return /^\s*[[{]/.test(text) ? jsonRecords(text, shape) : tableRecords(text, shape)
 }
 
 async function bytesOf(path: string): Promise<Uint8Array> {

@@ -15,7 +15,7 @@ export interface TableShape {
   /** The names of the numeric fields. All other fields are strings. */
   readonly numbers: readonly string[]
   readonly texts: readonly string[]
-  /** Whether unknown columns are treated as metadata even without the `metadata.` prefix. */
+  /** Whether unknown columns are metadata even without the `metadata.` prefix, and numeric if all their cells are. */
   readonly othersAreMetadata: boolean
   /** Whether cells are read verbatim: surrounding spaces are kept, and an empty cell is an empty string. */
   readonly areCellsExact: boolean
@@ -28,9 +28,6 @@ export interface RecordShape {
   readonly example: string
   readonly table: TableShape
 }
-
-/** Receives advice about a file that is accepted. */
-export type Warn = (message: string) => void
 
 /** Throws a `UsageError` whose message starts with the line number. */
 export function refuseLine(line: number, what: string, advice: string): never {

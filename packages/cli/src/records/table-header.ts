@@ -5,6 +5,9 @@ const separators: readonly Separator[] = [',', ';', '\t', '|']
 /** How many lines to search for the header, which may follow a title and empty rows. */
 const HEADER_LINE_MAX = 50
 
+/** The end of a column's name that gives it a type. */
+export const TYPE_SUFFIX: RegExp = /:(?:json|text)$/i
+
 export interface Header {
   /** The offset of the header row in the input. */
   readonly at: number
@@ -35,10 +38,5 @@ export function findHeader(text: string, key: string): Header | undefined {
 }
 
 function nameIn(cell: string): string {
-  return cell
-    .trim()
-    .replaceAll('"', '')
-    .trim()
-    .toLowerCase()
-    .replace(/:json$/, '')
+  return cell.trim().replaceAll('"', '').trim().toLowerCase().replace(TYPE_SUFFIX, '')
 }

@@ -3,12 +3,10 @@ import type { JsonValue } from '@joinery/core'
 import { CsvError, parse } from 'csv-parse/sync'
 import { UsageError } from '../failures/failure.ts'
 import { CellError, isQuantity, jsonIn, numberIn, type Separator, textIn } from './cells.ts'
-import { type FileRecord, type RecordShape, refuseLine, type TableShape, type Warn } from './record.ts'
-import { findHeader, type Header } from './table-header.ts'
+import { type FileRecord, type RecordShape, refuseLine, type TableShape } from './record.ts'
+import { findHeader, type Header, TYPE_SUFFIX } from './table-header.ts'
 
 const METADATA = 'metadata.'
-/** Header suffix that marks a column of JSON values. Other columns hold text, unless the field is numeric. */
-const JSON_COLUMN = ':json'
 
 interface Row {
   readonly cells: readonly string[]
@@ -20,11 +18,11 @@ interface Column {
   readonly title: string
   readonly field: string
   readonly isMetadata: boolean
-  readonly isJson: boolean
+  readonly hasSuffix: boolean
   readonly read: (cell: string) => JsonValue
 }
 
-export function tableRecords(text: string, shape: RecordShape, warn?: Warn): FileRecord[] {
+export function tableRecords(text: string, shape: RecordShape): FileRecord[] {
   const header = findHeader(text, shape.key)
   if (header === undefined) {
     throw new UsageError(
@@ -37,29 +35,26 @@ export function tableRecords(text: string, shape: RecordShape, warn?: Warn): Fil
   const filled = rows.filter(({ cells }) => cells.some((cell) => cell.trim() !== ''))
   refuseLayout(filled, columns, shape.key)
   if (!shape.table.areCellsExact) refuseSum(filled.at(-1))
-  const records = filled.map((row) => recordOf(row, columns, shape))
-  if (warn !== undefined) for (const message of numberWarnings(filled, columns, header.separator)) warn(message)
-  return records
+  const typed = columns.map((column, i) => {
+    if (!shape.table.othersAreMetadata || !column?.isMetadata || column.hasSuffix) return column
+    const cells = filled.flatMap(({ cells }) => cells[i] || [])
+    return cells.every((cell) => isQuantity(cell, header.separator)) ? numeric(column, header.separator) : column
+  })
+  return filled.map((row) => recordOf(row, typed, shape))
 }
 
-/** Returns a warning for each metadata column that is read as text although it has only numbers. */
-function numberWarnings(rows: readonly Row[], columns: (Column | undefined)[], separator: Separator): string[] {
-  return columns.flatMap((column, i) => {
-    if (!column?.isMetadata || column.isJson) return []
-    const cells = rows.flatMap(({ cells }) => cells[i] || [])
-    if (cells.length === 0 || !cells.every((cell) => isQuantity(cell, separator))) return []
-    const [title, renamed] = [column.title, column.title + JSON_COLUMN].map((name) => JSON.stringify(name))
-    return `the numbers in column ${title} are read as text. To compare and sort them as numbers, name the column ${renamed}.`
-  })
+/** Reads a column as numbers. Refuses those that could be versions, such as `22.10`, which would lose a digit. */
+function numeric(column: Column, separator: Separator): Column {
+  const read = (cell: string): number => {
+    if (!/[.,]\d*0$/.test(cell)) return numberIn(cell, separator)
+    throw new CellError(`${cell} could be a number or text: add ":json" or ":text" to the name of the column`)
+  }
+  return { ...column, read }
 }
 
 /** Throws for a further header, as in files that were joined, and for a line such as that of a Markdown table. */
 function refuseLayout(rows: readonly Row[], columns: readonly (Column | undefined)[], key: string): void {
-  const nameIn = (cell: string): string =>
-    cell
-      .trim()
-      .toLowerCase()
-      .replace(/:json$/, '')
+  const nameIn = (cell: string): string => cell.trim().toLowerCase().replace(TYPE_SUFFIX, '')
   const titles = new Set(columns.flatMap((column) => (column ? nameIn(column.title) : [])))
   const isTitle = (name = ''): boolean => titles.has(name) || name.startsWith(METADATA)
   const keyAt = columns.findIndex((column) => column?.field === key && !column.isMetadata)
@@ -127,14 +122,14 @@ function columnsOf({ cells, line }: Row, separator: Separator, shape: RecordShap
 
 /** Maps a header title to a column. Returns undefined for an unknown title. */
 function columnOf(title: string, separator: Separator, { key, table }: RecordShape): Column | undefined {
-  const isJson = title.toLowerCase().endsWith(JSON_COLUMN)
-  const name = isJson ? title.slice(0, -JSON_COLUMN.length) : title
+  const name = title.replace(TYPE_SUFFIX, '')
+  const isJson = title.toLowerCase().endsWith(':json')
   const isSame = (other: string): boolean => other.toLowerCase() === name.trim().toLowerCase()
   const number = table.numbers.find(isSame)
   const field = number ?? [key, ...table.texts].find(isSame)
   const asText = table.areCellsExact ? (cell: string) => cell : textIn
   const asValue = isJson ? jsonIn : number !== undefined ? numberIn : asText
-  const common = { title, isJson, read: (cell: string) => asValue(cell, separator) }
+  const common = { title, hasSuffix: name !== title, read: (cell: string) => asValue(cell, separator) }
   if (field !== undefined) return { ...common, field, isMetadata: false }
   // The prefix is case-insensitive, but the field name keeps its case.
   if (name.toLowerCase().startsWith(METADATA)) {

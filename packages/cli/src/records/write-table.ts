@@ -4,8 +4,9 @@
  */
 import type { JsonValue } from '@joinery/core'
 import { stringify } from 'csv-stringify/sync'
-import { numberCell } from './cells.ts'
+import { isQuantity, numberCell } from './cells.ts'
 import { hidesFormula, survivesSpreadsheet } from './spreadsheet-text.ts'
+import { TYPE_SUFFIX } from './table-header.ts'
 
 export interface TableRow {
   readonly texts: Readonly<Record<string, string>>
@@ -51,17 +52,18 @@ interface Column {
 
 function columnOf(name: string, values: readonly (JsonValue | undefined)[]): Column {
   const isText =
-    !name.toLowerCase().endsWith(':json') &&
+    !TYPE_SUFFIX.test(name) &&
     values.every(
       (value) => value === undefined || (typeof value === 'string' && survivesSpreadsheet(value) && !isKeyTitle(value)),
     )
-  return isText
-    ? { title: name, cells: values.map((value) => (value as string | undefined) ?? '') }
-    : { title: `${name}:json`, cells: values.map((value) => (value === undefined ? '' : jsonCell(value))) }
+  if (!isText) return { title: `${name}:json`, cells: values.map((each) => (each === undefined ? '' : jsonCell(each))) }
+  const cells = values.map((value) => (value as string | undefined) ?? '')
+  const seemsNumeric = name.startsWith('metadata.') && cells.every((cell) => cell === '' || isQuantity(cell, ','))
+  return { title: seemsNumeric ? `${name}:text` : name, cells }
 }
 
 /** As plain text, such a value could make its row look like a header. */
-const isKeyTitle = (text: string): boolean => /^id(?::json)?$/i.test(text)
+const isKeyTitle = (text: string): boolean => text.replace(TYPE_SUFFIX, '').toLowerCase() === 'id'
 
 /** JSON has semicolons only in strings, where they can be escaped. */
 function jsonCell(value: JsonValue): string {

@@ -13,9 +13,7 @@ export interface Packed {
 }
 
 /** Increment this whenever the layout changes, or the keys or words that a value yields. */
-const FORMAT = 2
-/** Has the same layout and complete entries, but incomplete indexes. */
-const OUTDATED_FORMAT = 1
+const FORMAT = 3
 /** Lists start at multiples of this many bytes, as `Uint32Array` requires. */
 const ALIGNMENT = 4
 /** Each list has a header of two 32-bit words: the element size and the element count. */
@@ -114,14 +112,14 @@ export function openPacked({ numbers, texts }: Packed): PackReader | undefined {
   if (numbers.length < 3 * ALIGNMENT || numbers.length % ALIGNMENT !== 0) return undefined
   // Typed array views require alignment, so copy the bytes if they are unaligned.
   const bytes = numbers.byteOffset % ALIGNMENT === 0 ? numbers : Uint8Array.from(numbers)
-  const [format, checksum, length] = new Uint32Array(bytes.buffer, bytes.byteOffset, 3)
-  if (format !== FORMAT && format !== OUTDATED_FORMAT) return undefined
+  const [format = 0, checksum, length] = new Uint32Array(bytes.buffer, bytes.byteOffset, 3)
+  if (format < 1 || format > FORMAT) return undefined
   if (length !== texts.length || checksum !== checksumOf(bytes, texts)) return undefined
   return new PackReader(bytes, texts)
 }
 
-/** Whether the entries must be packed again before they are queried. */
-export const isOutdated = ({ numbers }: Packed): boolean => numbers[0] === OUTDATED_FORMAT
+/** Earlier formats have the same layout and complete entries, but incomplete indexes. They must be packed again. */
+export const isOutdated = ({ numbers }: Packed): boolean => numbers[0] !== FORMAT
 
 const PRIME = 0x0100_0193
 

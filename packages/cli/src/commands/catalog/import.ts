@@ -4,7 +4,6 @@ import type { JsonValue } from '@joinery/core'
 import { choice } from '../../options/options.ts'
 import type { Environment } from '../../process/environment.ts'
 import { printLine } from '../../process/output.ts'
-import { printable } from '../../process/printable.ts'
 import { type FileRecord, type RecordShape, refuseLine } from '../../records/record.ts'
 import { readRecords } from '../../records/record-file.ts'
 import { concurrentGroups, writeRecords } from '../../records/write-records.ts'
@@ -25,12 +24,9 @@ export interface ImportOptions extends QueryOptions {
 }
 
 /** Imports entries from a file. Validates all of them before adding any. */
-export async function importEntries(
-  { file, type, ...target }: ImportOptions,
-  { stdout, stderr }: Environment,
-): Promise<void> {
+export async function importEntries({ file, type, ...target }: ImportOptions, { stdout }: Environment): Promise<void> {
   if (type !== undefined) choice('--type', type, kinds)
-  const records = await readRecords(file, shape, (message) => printLine(stderr, printable(`Warning: ${message}`)))
+  const records = await readRecords(file, shape)
   for (const record of records) check(record, type)
   const api = hostApi(target)
   const names = new Set<string>()
