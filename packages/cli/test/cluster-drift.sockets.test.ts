@@ -22,7 +22,7 @@ function replace(file: string, text: string): void {
 
 const textAt = async (url: string): Promise<string> => (await fetch(url)).text()
 
-test('duplicate ids and extra machines cause warnings, and do not change the exit status', async () => {
+test('duplicate ids cause a warning, and do not change the exit status', async () => {
   const { file, url } = await startCluster()
   const ask = (command: string) => joineryHere(['cluster', command, file, '--url', url])
   const warning = (pattern: RegExp) => ({ code: 0, stderr: expect.stringMatching(pattern) })
@@ -30,8 +30,6 @@ test('duplicate ids and extra machines cause warnings, and do not change the exi
   expect(await ask('import')).toMatchObject(warning(/same id.*: a\n$/))
   expect(await ask('compare')).toMatchObject(warning(/same id.*: a\n$/))
   await start('compare', file, '--url', url, '--every', '3600').says(/"duplicates":\["a"\]/)
-  replace(file, '{"id":"a"}')
-  expect(await ask('compare')).toMatchObject(warning(/^Warning.*not in the file: b, c, .* and 2 more\n$/))
 })
 
 test('a mirror follows the file, survives bad exports and removes nothing; without it, drift stays', async () => {

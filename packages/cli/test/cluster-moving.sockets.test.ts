@@ -29,10 +29,12 @@ async function cluster(region = 'eu') {
   }
 }
 
+const numbered = <T>(length: number, make: (id: string) => T): T[] => Array.from({ length }, (_, i) => make(`${i}`))
+
 async function filled() {
   const old = await cluster()
   const web = { id: 'web', status: 'running', cpuCores: 2, tags: ['pci'], metadata: { owner: 'ann', rack: 7 } }
-  await old.send('POST vms', { vms: [web, { id: 'db' }, { id: '.' }] })
+  await old.send('POST vms', { vms: [web, { id: 'db' }, { id: 'ci' }] })
   await old.send('PUT nodes/host', { region: 'asia', status: 'draining', endpoint: 'host:1' })
   await old.send('PUT vms/web/assignment', { node: 'host' })
   await old.send('PUT resources/web', { cidr: '10.0.0.0/16', vlan: 4 })
@@ -63,7 +65,7 @@ test('a mirror carries assignments, cleared fields and removals', async () => {
   await old.send('PUT vms/db/assignment', { node: 'a' })
   await old.send('PUT resources/web', { vlan: null })
   await old.send('POST counters/boots', { by: 8 })
-  const records = [{ id: '.' }, { kind: 'resource', id: 'pool' }, { kind: 'counter', id: 'zero' }, { id: 'absent' }]
+  const records = [{ id: 'ci' }, { kind: 'resource', id: 'pool' }, { kind: 'counter', id: 'zero' }, { id: 'absent' }]
   await old.send('POST inventory/remove', { records })
   await mirror()
   expect(await fresh.records()).toHaveLength(6)
@@ -82,6 +84,58 @@ test('a file that looks incomplete changes nothing, and kinds that it lacks are 
   expect(await old.records()).toEqual([...before.slice(0, 6), expect.objectContaining({ id: 'new' })])
 })
 
+test('by default, a mirror removes at most a tenth of the records of a kind', async () => {
+  const at = await cluster()
+  const vms = numbered(30, (id) => ({ id }))
+  const counters = numbered(300, (id) => ({ kind: 'counter', id, value: 1 }))
+  await at.send('POST inventory', { records: [...counters, ...vms] })
+  const prune = (kept: number) =>
+    at.take(JSON.stringify([...counters, ...vms.slice(0, kept)]), 'compare', '--mirror', '--prune')
+  expect(await prune(26)).toMatchObject({ code: 2, stderr: expect.stringContaining('4 records would be removed') })
+  expect(await at.records()).toHaveLength(331)
+  expect(await prune(27)).toMatchObject({ code: 0 })
+  expect(await at.records()).toHaveLength(328)
+})
+
+test('records that only the cluster has are differences', async () => {
+  const at = await cluster()
+  await at.send('POST vms', { vms: [{ id: 'a' }, { id: 'b' }] })
+  const stdout = 'b  is missing from the file\n1 virtual machines are the same, 1 differences\n'
+  expect(await at.take('{"id":"a"}', 'compare')).toMatchObject({ code: 1, stdout, stderr: '' })
+  expect(await at.take('{"id":"a"}', 'compare', '--json')).toMatchObject({
+    stdout: '{"kind":"vm","id":"b","extra":true}\n',
+  })
+  expect((await at.take('{"id":"a"}', 'compare', '--mirror')).stdout).toMatch(/0 differences mirrored, 1 left\n$/)
+})
+
+test('records that have outgrown a write or a request are imported, compared and mirrored', async () => {
+  const [old, fresh] = [await cluster(), await cluster()]
+  const fields = (prefix: string, count: number, value: string) =>
+    Object.fromEntries(numbered(count, (id) => [prefix + id, value]))
+  for (const prefix of 'ab') {
+    await old.send('PUT vms/many', { metadata: fields(prefix, 150, 'x') })
+    await old.send('PUT resources/many', fields(prefix, 150, 'x'))
+    await old.send('PUT vms/large', { metadata: fields(prefix, 70, 'x'.repeat(16_000)) })
+  }
+  const text = await old.exported()
+  expect(await fresh.take(text, 'compare')).toMatchObject({ stdout: expect.stringContaining('same, 3 differences') })
+  expect(await fresh.take(text, 'import')).toMatchObject({ code: 0, stdout: '4 records written\n' })
+  expect(await fresh.take(text, 'compare')).toMatchObject({
+    code: 0,
+    stdout: '4 records are the same, 0 differences\n',
+  })
+  await fresh.send('PUT vms/large', { status: 'stopped', metadata: { added: 1, b69: 'changed' } })
+  expect((await fresh.take(text, 'compare', '--mirror')).stdout).toContain('3 records are the same, 3 differences')
+  expect(await fresh.records()).toEqual(await old.records())
+  await fresh.take('{"id":"many","complete":true}', 'import')
+  expect(await fresh.records()).toContainEqual(expect.objectContaining({ id: 'many', metadata: {} }))
+})
+
+test('a long import shows its progress', async () => {
+  const { stderr } = await (await cluster()).take(JSON.stringify(numbered(501, (id) => ({ id }))), 'import')
+  expect(stderr).toMatch(/^writing {2}0% {2}0\/501 records\n.*100% {2}501\/501 records/s)
+})
+
 test('a table registers unknown nodes, but does not move a running one', async () => {
   const fresh = await cluster('us')
   const table = 'kind,id,nodeId,region\n,web,host,asia\n,db,a,eu\nnode,a,,eu\n'
@@ -93,7 +147,14 @@ test('a table registers unknown nodes, but does not move a running one', async (
 test('an invalid record keeps the others from being written', async () => {
   const fresh = await cluster()
   const invalid = [{ kind: 'disk' }, { kind: 'counter' }, { kind: 'resource' }, { value: 1 }, { region: 'eu' }]
-  for (const fields of [...invalid, { nodeId: '' }, { createdAt: 'today' }, { complete: 'no' }]) {
+  for (const fields of [
+    ...invalid,
+    { id: '.' },
+    { id: '..', complete: true },
+    { nodeId: '' },
+    { createdAt: 'today' },
+    { complete: 'no' },
+  ]) {
     const records = [{ id: 'good' }, { id: 'bad', ...fields }]
     expect(await fresh.take(JSON.stringify(records), 'import')).toMatchObject({ code: 2 })
     await fresh.send('POST inventory', { records }, 400)

@@ -107,7 +107,7 @@ test('an interrupted import reports which records were written', async () => {
   const file = join(temporaryDirectory(), 'inventory')
   writeFileSync(file, Array.from({ length: 1_200 }, (_, i) => `{"id":"vm-${i}"}\n`).join(''))
   const { code, stderr } = await joineryHere(['cluster', 'import', file, '--url', url])
-  expect([code, stderr]).toEqual([
+  expect([code, stderr.replaceAll(/^writing .*\n/gm, '')]).toEqual([
     1,
     'joinery: too busy: 500 records were written, up to line 1000; unconfirmed lines: 501 to 1000\n' +
       '  Try again. Then run the same command again: it is safe to write a record twice.\n',

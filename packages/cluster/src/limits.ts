@@ -9,7 +9,7 @@ export const clusterLimits = {
   metadataKeyBytesMax: 128,
   /** Maximum JSON size of one field. Fields merge independently, so split large values into several fields. */
   fieldBytesMax: 16_384,
-  /** Maximum number of fields in one write, including metadata. Also limits a machine's number of tags. */
+  /** Maximum fields in one write, including metadata. Also limits a machine's tags. Inventories are exempt. */
   fieldsMax: 256,
   /** Maximum number of virtual machines per write request. A request creates one change per affected document. */
   batchMax: 1_000,

@@ -3,7 +3,7 @@ import { type Failure, UsageError } from '../failures/failure.ts'
 import type { FileRecord } from './record.ts'
 
 /** A batch of records that is written atomically. */
-export interface WriteJob {
+interface WriteJob {
   readonly records: readonly FileRecord[]
   readonly write: () => Promise<unknown>
 }

@@ -1,7 +1,6 @@
 /** Validates the records of an inventory. */
 
 import { type JsonValue, normalizeJson } from '@joinery/core'
-import { isDotSegment } from '@joinery/http'
 import { ClusterError } from '../errors.ts'
 import { type ClusterLimits, clusterLimits } from '../limits.ts'
 import { checkId, invalid, nodeFields, resourceFields, vmFields } from '../model/checks.ts'
@@ -42,13 +41,8 @@ const rules: Readonly<Record<(typeof recordKinds)[number], Rules>> = {
 
 /** Validates a record as a node would, before it is sent. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
 export function checkRecord(record: InventoryRecord | ClusterRecord, limits: ClusterLimits = clusterLimits): void {
-  const { kind = 'vm', id, complete, metadata }: ClusterRecord = record
   checkFields(record, limits)
-  // A cluster can already have such a machine, and its export must be accepted.
-  if (isDotSegment(id) && !complete) {
-    throw new ClusterError('ID_INVALID', `a ${rules[kind].title} cannot be named "${id}": it is reserved in URL paths`)
-  }
-  for (const [name, value] of Object.entries(metadata ?? {})) checkJson(name, value)
+  for (const [name, value] of Object.entries(record.metadata ?? {})) checkJson(name, value)
 }
 
 /** Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
@@ -62,7 +56,12 @@ export function checkFields(record: ClusterRecord, limits: ClusterLimits): void 
     invalid(`unknown ${title} field ${JSON.stringify(unknown.slice(0, 100))}; valid fields: id, ${fields.join(', ')}`)
   }
   if (typeof (given.complete ?? false) !== 'boolean') invalid('complete must be true or false')
-  check(record, limits)
+  check(record, recordLimits(limits))
+}
+
+/** A record has all the fields and tags that any number of writes have set, so their number is not limited. */
+export function recordLimits(limits: ClusterLimits): ClusterLimits {
+  return { ...limits, fieldsMax: Number.POSITIVE_INFINITY }
 }
 
 function checkVm(record: ClusterRecord, limits: ClusterLimits): void {

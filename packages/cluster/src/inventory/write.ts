@@ -2,7 +2,8 @@
 import type { EditOptions } from '@joinery/node'
 import { type Cluster, runningOf } from '../cluster.ts'
 import type { Gathering } from '../gathering/gather-cluster.ts'
-import { checkFields } from './check.ts'
+import { resourceFields } from '../model/checks.ts'
+import { checkFields, recordLimits } from './check.ts'
 import { type ClusterRecord, isVm, joinRecords, type RecordKey } from './records.ts'
 import { resolveRecords } from './resolve.ts'
 
@@ -31,8 +32,9 @@ export async function writeRecords(
 
 function writeOther(cluster: Cluster, { kind, id, ...fields }: ClusterRecord, options: EditOptions): Promise<unknown> {
   if (kind === 'node') return cluster.updateNode(id, fields, options)
-  if (kind === 'resource') return cluster.updateResource(id, fields.metadata ?? {}, options)
-  return runningOf(cluster).counters.set(id, fields.value as number, options)
+  const { counters, resources } = runningOf(cluster)
+  if (kind === 'counter') return counters.set(id, fields.value as number, options)
+  return resources.edit([id], () => resourceFields(fields.metadata ?? {}, recordLimits(cluster.limits)), options)
 }
 
 /** Ignores records that do not exist. */

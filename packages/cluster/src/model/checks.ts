@@ -1,6 +1,6 @@
 /** Validates caller input before anything is written. */
 import type { JsonValue } from '@joinery/core'
-import { isUsableText } from '@joinery/http'
+import { isDotSegment, isUsableText } from '@joinery/http'
 import { ClusterError } from '../errors.ts'
 import type { ClusterLimits } from '../limits.ts'
 import { metadataField } from './field-keys.ts'
@@ -13,6 +13,7 @@ export function checkId(what: string, id: string, { idBytesMax }: Pick<ClusterLi
     const detail = `a ${what} name must be 1 to ${idBytesMax} bytes with no control characters`
     throw new ClusterError('ID_INVALID', detail)
   }
+  if (isDotSegment(id)) throw new ClusterError('ID_INVALID', `a ${what} cannot be named "${id}": no URL can name it`)
 }
 
 type Fields = Map<string, JsonValue | undefined>

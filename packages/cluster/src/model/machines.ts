@@ -8,7 +8,6 @@ export interface Machines {
   getVm(id: string): Vm | undefined
   explainVm(id: string): Promise<VmExplained>
   updateVm(id: string, fields: VmFields, options: EditOptions): Promise<Vm>
-  updateVms(vms: ReadonlyMap<string, VmFields>, options: EditOptions): Promise<void>
   removeVm(id: string, options: EditOptions): Promise<void>
   assignVm(id: string, node: string, options: EditOptions): Promise<Vm>
   migrateVm(id: string, from: string, to: string, options: EditOptions): Promise<Vm>

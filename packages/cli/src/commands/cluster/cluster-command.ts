@@ -10,12 +10,12 @@ import type { QueryOptions } from '../../remote/host-api.ts'
 import { httpFlags } from '../../serving/http-flags.ts'
 import { milliseconds } from '../../serving/timeouts.ts'
 import type { VmsFilter } from './ask.ts'
+import type { MirrorOptions } from './inventory/mirror.ts'
 import type { ClusterStartOptions } from './start.ts'
 
 const DEFAULT_STORE = 'sqlite:joinery-cluster.sqlite'
 const DEFAULT_ADDRESS = '127.0.0.1:8090'
 const DEFAULT_URL = 'http://127.0.0.1:8090'
-const DEFAULT_PRUNE_LIMIT = 100
 
 export function addCluster(program: Command, environment: Environment, done: (status: number) => void): void {
   const cluster = program
@@ -136,7 +136,7 @@ function addInventory({ command, query }: Queries, environment: Environment, don
     .option('--prune', 'with --mirror: remove records that are not in the file', false)
     .option(
       '--prune-limit <count>',
-      `change nothing if more would be removed (default ${DEFAULT_PRUNE_LIMIT})`,
+      'change nothing if more records of a kind would be removed (default: a tenth, at most 100)',
       (text) => wholeNumber('--prune-limit', text),
     )
     .option('--every <seconds>', 'keep running, and compare the file again after this pause', milliseconds('--every'))
@@ -146,10 +146,7 @@ function addInventory({ command, query }: Queries, environment: Environment, don
     )
 }
 
-interface CompareFlags {
-  readonly mirror: boolean
-  readonly prune: boolean
-  readonly pruneLimit?: number
+interface CompareFlags extends MirrorOptions {
   /** In milliseconds. */
   readonly every?: number
   readonly metricsAddr?: string
@@ -157,12 +154,12 @@ interface CompareFlags {
 
 async function compare(
   file: string,
-  { every, prune, pruneLimit, ...flags }: QueryOptions & CompareFlags,
+  { every, ...options }: QueryOptions & CompareFlags,
   environment: Environment,
 ): Promise<number> {
-  if (prune && !flags.mirror) throw new UsageError('--prune requires --mirror', 'Omit it to list the extra records.')
+  const { mirror, prune, pruneLimit } = options
+  if (prune && !mirror) throw new UsageError('--prune requires --mirror', 'Omit it to list the extra records.')
   if (pruneLimit !== undefined && !prune) throw new UsageError('--prune-limit requires --prune', 'Add --prune.')
-  const options = { ...flags, pruneMax: prune ? (pruneLimit ?? DEFAULT_PRUNE_LIMIT) : undefined }
   if (every !== undefined) {
     const { watchDrift } = await import('./drift/watch.ts')
     return await watchDrift({ ...options, file, pauseMs: every }, environment)

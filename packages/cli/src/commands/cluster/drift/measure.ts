@@ -21,13 +21,13 @@ export interface Drift {
 }
 
 /** Counts the drift before mirroring. */
-export async function measureDrift(api: HostApi, file: string, { mirror, pruneMax }: MirrorOptions): Promise<Drift> {
+export async function measureDrift(api: HostApi, file: string, options: MirrorOptions): Promise<Drift> {
   const { mtimeMs } = await stat(file)
   const { lines, duplicates } = await readInventory(file)
   const records = joinRecords(Array.from(lines, recordOf))
-  const removed = pruneMax === undefined ? undefined : await prune(api, records, pruneMax)
+  const removed = options.prune ? await prune(api, records, options.pruneLimit) : undefined
   const [missing, changed] = [new Map<string, RecordKey>(), new Map<string, RecordKey>()]
-  for await (const { differences } of comparisons(api, records, mirror)) {
+  for await (const { differences } of comparisons(api, records, options.mirror)) {
     for (const each of differences) (each.field === undefined ? missing : changed).set(keyOfRecord(each), each)
   }
   const extra = removed ?? (await extraRecords(api, records))

@@ -1,10 +1,10 @@
 /** `joinery cluster export|import|compare`. */
 import { type Credits, joinRecords, keyOfRecord, type RecordKey } from '@joinery/cluster'
-import { batches } from '@joinery/core/internal'
 import type { Environment } from '../../../process/environment.ts'
 import { type Output, printLine } from '../../../process/output.ts'
 import { printable } from '../../../process/printable.ts'
-import { type WriteJob, writeRecords } from '../../../records/write-records.ts'
+import { writeBatches } from '../../../records/batches.ts'
+import type { FileRecord } from '../../../records/record.ts'
 import { type HostApi, type HostTarget, hostApi, type QueryOptions } from '../../../remote/host-api.ts'
 import { readInventory, recordOf } from './file.ts'
 import { comparisons, extraRecords, type MirrorOptions, prune } from './mirror.ts'
@@ -28,38 +28,36 @@ export async function exportInventory(target: HostTarget, { stdout, stderr }: En
 export async function importInventory(
   file: string,
   target: QueryOptions & { readonly missing: boolean },
-  { stdout, stderr }: Environment,
+  environment: Environment,
 ): Promise<void> {
+  const { stdout, stderr } = environment
   const api = hostApi(target)
   const written = new Map<string, RecordKey>()
-  const { lines, duplicates } = await readInventory(file)
+  const { lines, count, duplicates } = await readInventory(file)
   warn(stderr, DUPLICATES, duplicates)
-  const missing = target.missing ? await missingKeys(api, joinRecords(Array.from(lines, recordOf))) : undefined
-  const jobs = function* (): Generator<WriteJob[]> {
-    for (const batch of batches(lines, BATCH)) {
-      const wanted = missing ? batch.filter((line) => missing.has(keyOfRecord(recordOf(line)))) : batch
-      const records = wanted.map(recordOf)
-      for (const record of records) written.set(keyOfRecord(record), { kind: kindOf(record), id: record.id })
-      if (wanted.length > 0) yield [{ records: wanted, write: () => writeBatch(api, records) }]
-    }
+  const missing = target.missing ? await missingLines(api, [...lines]) : undefined
+  const write = (batch: readonly FileRecord[]): Promise<void> => {
+    const records = batch.map(recordOf)
+    for (const record of records) written.set(keyOfRecord(record), { kind: kindOf(record), id: record.id })
+    return writeBatch(api, records)
   }
-  await writeRecords(jobs())
+  await writeBatches(missing ?? lines, { limits: BATCH, total: missing?.length ?? count, write }, environment)
   const { size } = written
   printLine(stdout, target.json ? { written: size } : `${size} ${pluralOf([...written.values()])} written`)
 }
 
-async function missingKeys(api: HostApi, records: Parameters<typeof comparisons>[1]): Promise<Set<string>> {
+async function missingLines(api: HostApi, lines: readonly FileRecord[]): Promise<FileRecord[]> {
   const keys = new Set<string>()
-  for await (const { differences } of comparisons(api, records, false)) {
+  for await (const { differences } of comparisons(api, joinRecords(lines.map(recordOf)), false)) {
     for (const each of differences) if (each.field === undefined) keys.add(keyOfRecord(each))
   }
-  return keys
+  return lines.filter((line) => keys.has(keyOfRecord(recordOf(line))))
 }
 
 /** Compares an inventory file with the cluster. Returns exit status 1 if they differ and `mirror` is off. */
 export async function compareInventory(
   file: string,
-  { mirror, pruneMax, json, ...target }: QueryOptions & MirrorOptions,
+  { mirror, prune: isPruned, pruneLimit, json, ...target }: QueryOptions & MirrorOptions,
   { stdout, stderr }: Environment,
 ): Promise<number> {
   const api = hostApi(target)
@@ -67,7 +65,7 @@ export async function compareInventory(
   const { lines, duplicates } = await readInventory(file)
   const records = joinRecords(Array.from(lines, recordOf))
   warn(stderr, DUPLICATES, duplicates)
-  const removed = pruneMax === undefined ? [] : await prune(api, records, pruneMax)
+  const removed = isPruned ? await prune(api, records, pruneLimit) : []
   for (const key of removed) print({ ...key, removed: true }, `${labelOf(key)}  was removed`)
   let same = 0
   let different = removed.length
@@ -76,20 +74,12 @@ export async function compareInventory(
     different += found.differences.length
     for (const each of found.differences) print(each, differenceLine(each))
   }
-  const text = `${same} ${pluralOf(records)} are the same, ${different} differences${mirror ? ' mirrored' : ''}`
-  if (!json) printLine(stdout, text)
-  if (pruneMax === undefined) await warnOfExtra(api, records, stderr)
-  return different > 0 && !mirror ? 1 : 0
-}
-
-/** Does not throw, because extra records have no effect on the exit status. */
-async function warnOfExtra(api: HostApi, records: readonly RecordKey[], stderr: Output): Promise<void> {
-  try {
-    const extra = await extraRecords(api, records)
-    warn(stderr, `the cluster has ${pluralOf(extra)} that are not in the file`, extra)
-  } catch (error) {
-    printLine(stderr, printable(`Warning: cannot check for extra ${pluralOf(records)}: ${(error as Error).message}`))
-  }
+  const extra = isPruned ? [] : await extraRecords(api, records)
+  for (const key of extra) print({ ...key, extra: true }, `${labelOf(key)}  is missing from the file`)
+  const left = extra.length > 0 ? `, ${extra.length} left` : ''
+  const counts = mirror ? `${different} differences mirrored${left}` : `${different + extra.length} differences`
+  if (!json) printLine(stdout, `${same} ${pluralOf(records)} are the same, ${counts}`)
+  return different + extra.length > 0 && !mirror ? 1 : 0
 }
 
 function warn(stderr: Output, problem: string, keys: readonly RecordKey[]): void {

@@ -16,6 +16,8 @@ const shape: RecordShape = {
 
 export interface InventoryFile {
   readonly lines: Iterable<FileRecord>
+  /** The number of lines. */
+  readonly count: number
   /** One record for each id that occurs more than once. */
   readonly duplicates: readonly ClusterRecord[]
 }
@@ -27,7 +29,9 @@ export const recordOf = ({ fields }: FileRecord): ClusterRecord => fields as unk
 export async function readInventory(file: string): Promise<InventoryFile> {
   const lines = await readRecords(file, shape)
   const [seen, duplicates] = [new Set<string>(), new Map<string, ClusterRecord>()]
+  let count = 0
   for (const line of lines) {
+    count += 1
     const record = recordOf(line)
     try {
       checkRecord(record)
@@ -42,5 +46,5 @@ export async function readInventory(file: string): Promise<InventoryFile> {
     if (seen.has(key)) duplicates.set(key, record)
     seen.add(key)
   }
-  return { lines, duplicates: [...duplicates.values()] }
+  return { lines, count, duplicates: [...duplicates.values()] }
 }
