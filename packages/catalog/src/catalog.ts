@@ -6,7 +6,6 @@ import type { MemoryPressure } from '@joinery/sync'
 import type { ReplicationLimits } from '@joinery/sync/replication'
 import { type Applied, DeltaApplier } from './deltas/apply.ts'
 import { type Clearing, Consumers } from './deltas/consumers.ts'
-import { changeName } from './deltas/describe.ts'
 import { type DeltaPage, readFeed, type ShardDocument } from './deltas/feed.ts'
 import { editDocument } from './edit.ts'
 import { CatalogError } from './errors.ts'
@@ -15,19 +14,29 @@ import { IndexValues } from './index/index-values.ts'
 import { catalogLoaded, internals } from './internals.ts'
 import { type CatalogLimits, catalogLimits } from './limits.ts'
 import { catalogErrorOf } from './map-errors.ts'
-import { checkField, checkId, checkMetadata, requireEntry } from './model/checks.ts'
+import { checkField, requireEntry } from './model/checks.ts'
 import { type ConflictPage, Conflicts } from './model/conflicts.ts'
 import { type Explanation, explainEntry, type LastWrite, lastWriteOf } from './model/explain.ts'
 import type { EntryKey } from './model/kinds.ts'
 import { documentOf, documents, type Shard, shardOf, shards } from './model/shards.ts'
-import { addEntry, removeEntry, updateEntry } from './model/writes.ts'
 import { Combiner } from './query/combiner.ts'
 import { type QueryItem, type QueryPage, type QueryRequest, runQuery } from './query/query.ts'
 import { Table } from './query/table.ts'
 import { prepareQueries } from './query/warm-up.ts'
 import { ShardDocuments } from './shard-documents.ts'
 import { restoreEntry, type Survivor } from './survivors.ts'
-import type { Catalog, CatalogNews, CatalogOptions, CatalogStatus, PageOptions, Written } from './types.ts'
+import type {
+  Catalog,
+  CatalogNews,
+  CatalogOptions,
+  CatalogStatus,
+  EntryWrite,
+  PageOptions,
+  WriteOptions,
+  WriteOutcome,
+  Written,
+} from './types.ts'
+import { type WriteTarget, writeBatch, writeOne } from './writer.ts'
 
 /** The metadata fields that are indexed unless `CatalogOptions.indexed` is set. */
 export const indexedByDefault: readonly string[] = ['status', 'name', 'size', 'created_at', 'updated_at', 'vm', 'pool']
@@ -100,12 +109,14 @@ class RunningCatalog implements Catalog {
   readonly #combiners: readonly Combiner[]
   readonly #gatherer: Gatherer
   readonly #rescues: Rescues
+  readonly #target: WriteTarget
   readonly #listeners = new Set<(news: CatalogNews) => void>()
 
   constructor({ node, table, consumers, limits, store, scheduler, wallMs }: RunningOptions) {
     this.node = node
     this.limits = limits
     this.#rescues = new Rescues(node)
+    this.#target = { limits, get: (entry) => this.get(entry), edit: (...change) => this.#edit(...change) }
     this.#table = table
     const combiners = Object.values(table.ofKind).map((entries) => new Combiner(entries, scheduler))
     this.#combiners = combiners
@@ -138,40 +149,24 @@ class RunningCatalog implements Catalog {
     this.#table.build()
   }
 
-  async add(entry: EntryKey, given: unknown = {}, options?: EditOptions): Promise<Written> {
-    checkId(entry.id, this.limits)
-    const metadata = checkMetadata(given, this.limits)
-    const created = this.get(entry) === undefined
-    return await this.#write(entry, created, options, (doc) => addEntry(doc, entry, metadata))
+  add({ kind, id }: EntryKey, metadata?: unknown, options?: WriteOptions): Promise<Written> {
+    return this.#write({ op: 'add', kind, id, metadata }, options)
   }
 
-  async update(entry: EntryKey, given: unknown, options?: EditOptions): Promise<Written> {
-    checkId(entry.id, this.limits)
-    const metadata = checkMetadata(given, this.limits)
-    this.#require(entry)
-    return await this.#write(entry, false, options, (doc) => {
-      this.#require(entry)
-      updateEntry(doc, entry, metadata)
-    })
+  update({ kind, id }: EntryKey, metadata: unknown, options?: WriteOptions): Promise<Written> {
+    return this.#write({ op: 'update', kind, id, metadata }, options)
   }
 
-  async remove(entry: EntryKey, options?: EditOptions): Promise<Written> {
-    checkId(entry.id, this.limits)
-    this.#require(entry)
-    return await this.#write(entry, false, options, (doc) =>
-      removeEntry(doc, entry, Object.keys(this.#require(entry).metadata)),
-    )
+  remove({ kind, id }: EntryKey, options?: WriteOptions): Promise<Written> {
+    return this.#write({ op: 'remove', kind, id }, options)
   }
 
-  async #write(
-    entry: EntryKey,
-    created: boolean,
-    options: EditOptions | undefined,
-    write: (doc: Doc) => void,
-  ): Promise<Written> {
-    const shard = shardOf(entry)
-    const header = (await this.#edit(shard, write, options)) as ChangeHeader
-    return { ...entry, change: changeName(shard, header), created }
+  #write(write: EntryWrite, { ifMatch, ifNoneMatch, ...options }: WriteOptions = {}): Promise<Written> {
+    return writeOne(this.#target, { ...write, ifMatch, ifNoneMatch }, options)
+  }
+
+  batch(writes: readonly EntryWrite[], options?: EditOptions): Promise<WriteOutcome[]> {
+    return writeBatch(this.#target, writes, options)
   }
 
   /** Resolves to the header of the durable change, or undefined if nothing was written. */
@@ -188,7 +183,7 @@ class RunningCatalog implements Catalog {
   get(entry: EntryKey): QueryItem | undefined {
     if (this.#gatherer.isSharded) this.#gatherer.requireHeld([documentOf(shardOf(entry))])
     const found = this.#table.get(entry)
-    return found && { ...entry, metadata: found.metadata }
+    return found
   }
 
   explain(entry: EntryKey): Explanation {

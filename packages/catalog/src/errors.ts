@@ -1,5 +1,7 @@
 /** The errors of the catalog: stable code, HTTP status, and what the caller should do. */
 import {
+  type ConditionErrorCode,
+  conditionErrors,
   type ErrorEntry,
   type HttpErrorCode,
   httpErrors,
@@ -65,10 +67,11 @@ const ownErrors = {
 }
 
 /** The values of `CatalogError.code`. */
-export type CatalogErrorCode = HttpErrorCode | keyof typeof ownErrors
+export type CatalogErrorCode = HttpErrorCode | ConditionErrorCode | keyof typeof ownErrors
 
 export const catalogErrors: Readonly<Record<CatalogErrorCode, ErrorEntry>> = {
   ...httpErrors,
+  ...conditionErrors,
   ...syncErrors,
   ...ownErrors,
 }

@@ -14,6 +14,19 @@ export { checkId, checkMetadata } from './model/checks.ts'
 export type { Conflict, ConflictPage } from './model/conflicts.ts'
 export type { ExplainedField, Explanation, LastWrite, OverriddenWrite } from './model/explain.ts'
 export { type EntryKey, isKind, type Kind, kinds } from './model/kinds.ts'
+export { shardOf } from './model/shards.ts'
 export type { QueryItem, QueryPage, QueryRequest } from './query/query.ts'
 export { catalogTokens } from './tokens.ts'
-export type { Catalog, CatalogNews, CatalogOptions, CatalogStatus, Written } from './types.ts'
+export type {
+  Catalog,
+  CatalogNews,
+  CatalogOptions,
+  CatalogStatus,
+  EntryWrite,
+  RefusedWrite,
+  WriteConditions,
+  WriteOptions,
+  WriteOutcome,
+  Written,
+} from './types.ts'
+export { entityTag } from './writer.ts'

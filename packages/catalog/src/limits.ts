@@ -8,10 +8,12 @@ const ownLimits = {
   idBytesMax: 512,
   /** Maximum size of a metadata field name. */
   fieldNameBytesMax: 256,
-  /** Maximum number of metadata fields in one request. */
+  /** Maximum number of metadata fields in one write. */
   fieldsMax: 256,
-  /** Maximum JSON size of the metadata in one request. A change must fit into one message between nodes. */
+  /** Maximum JSON size of the metadata in one write. A change must fit into one message between nodes. */
   metadataBytesMax: 131_072,
+  /** Maximum number of writes in one batch. */
+  batchMax: 1_000,
   /** Maximum number of names in the `fields` parameter. */
   queryFieldsMax: 64,
   /** Maximum number of indexed fields. Each index costs memory for every entry and time for every write. */

@@ -38,7 +38,44 @@ export interface Written extends EntryKey {
   readonly change: string
   /** Whether the entry is new. */
   readonly created: boolean
+  /** The entry's entity tag after the write. Absent after a removal. */
+  readonly etag?: string
 }
+
+/**
+ * Conditions of a write, in the syntax of their HTTP headers: `*`, or results of `entityTag`. They are checked against
+ * the copy of the node that makes the write.
+ */
+export interface WriteConditions {
+  /** Write only if the entry has one of these tags. `*` matches any entry that exists. */
+  readonly ifMatch?: string | undefined
+  /** Write only if the entry has none of these tags. With `*`, it must not exist. */
+  readonly ifNoneMatch?: string | undefined
+}
+
+/** Options of a single write. */
+export interface WriteOptions extends EditOptions, WriteConditions {}
+
+export const writeOps = ['add', 'update', 'remove'] as const
+
+/** One write of a batch. */
+export interface EntryWrite extends EntryKey, WriteConditions {
+  /** The method of `Catalog` whose effect the write has. */
+  readonly op: 'add' | 'update' | 'remove'
+  /** The fields to write. */
+  readonly metadata?: unknown
+}
+
+/** A write of a batch that had no effect. */
+export interface RefusedWrite extends EntryKey {
+  /** The code of the error that a single write would throw. */
+  readonly code: 'CATALOG_NOT_FOUND' | 'CONDITION_FAILED'
+  /** The message of that error. */
+  readonly detail: string
+}
+
+/** The result of one write of a batch. It has a `code` if the write was refused. */
+export type WriteOutcome = Written | RefusedWrite
 
 /** Entries that have changed. */
 export interface CatalogNews {
@@ -76,13 +113,18 @@ export interface Catalog {
   readonly limits: CatalogLimits
   /**
    * Adds an entry, or updates the metadata of an existing one. Resolves when the change is durable. Throws
-   * `ID_INVALID`, `CATALOG_METADATA_INVALID`.
+   * `ID_INVALID`, `CATALOG_METADATA_INVALID`, `CONDITION_FAILED`.
    */
-  add(entry: EntryKey, metadata?: unknown, options?: EditOptions): Promise<Written>
+  add(entry: EntryKey, metadata?: unknown, options?: WriteOptions): Promise<Written>
   /** Writes fields of an existing entry. Throws the same errors as `add`, and `CATALOG_NOT_FOUND`. */
-  update(entry: EntryKey, metadata: unknown, options?: EditOptions): Promise<Written>
+  update(entry: EntryKey, metadata: unknown, options?: WriteOptions): Promise<Written>
   /** Removes an entry. Concurrent updates from other nodes survive. Throws `CATALOG_NOT_FOUND`. */
-  remove(entry: EntryKey, options?: EditOptions): Promise<Written>
+  remove(entry: EntryKey, options?: WriteOptions): Promise<Written>
+  /**
+   * Validates all writes, and then makes or refuses each on its own. Writes of one entry keep their order. Resolves to
+   * their outcomes when all are durable. After an error of the store, some writes may have been made.
+   */
+  batch(writes: readonly EntryWrite[], options?: EditOptions): Promise<WriteOutcome[]>
   /** Returns an entry with its metadata, or undefined if it does not exist. */
   get(entry: EntryKey): QueryItem | undefined
   /** Returns the winning and losing writes for each field. Throws `CATALOG_NOT_FOUND`. */

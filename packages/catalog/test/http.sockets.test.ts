@@ -210,6 +210,42 @@ test('deltas are transferred between nodes, for named consumers', async () => {
   expect(b.node.get({ kind: 'images', id: 'i' })?.metadata).toEqual({ x: 1 })
 })
 
+test('a write with a condition is made only while that holds', async () => {
+  const { url } = await served()
+  const tag = async () => (await fetch(`${url}/images/i`)).headers.get('etag') as string
+  const status = async (method: string, does: string, headers: Record<string, string>, body?: object) =>
+    (await ask(url, method, `/images/${does}/i`, body, headers)).status
+  expect(await status('POST', 'add', { 'if-match': '*' })).toBe(412)
+  expect(await status('POST', 'add', { 'if-none-match': '*' }, { x: 1 })).toBe(201)
+  expect(await status('POST', 'add', { 'if-none-match': '*' }, { x: 2 })).toBe(412)
+  const first = { 'if-match': await tag() }
+  const headers = { ...first, 'content-type': 'application/json' }
+  const updated = await fetch(`${url}/images/metadata/i`, { method: 'PUT', headers, body: '{"a":1}' })
+  expect([updated.status, updated.headers.get('etag')]).toEqual([200, await tag()])
+  expect(await status('PUT', 'metadata', first, { x: 3 })).toBe(412)
+  expect(await status('DELETE', 'remove', first)).toBe(412)
+  expect(await status('DELETE', 'remove', { 'if-match': 'unquoted' })).toBe(400)
+  expect((await ask(url, 'GET', '/images/i')).body.metadata).toEqual({ x: 1, a: 1 })
+  expect(await status('DELETE', 'remove', { 'if-match': await tag() })).toBe(200)
+})
+
+test('a batch has a status for each write, and nothing of an invalid one is written', async () => {
+  const { url, node } = await served()
+  const add = { op: 'add', type: 'images', id: 'i', metadata: { x: 1 }, ifNoneMatch: '*' }
+  const batch = (...writes: object[]) => ask(url, 'POST', '/catalog/batch', { writes })
+  for (const invalid of [{ id: '.' }, { id: '..' }, { op: 'set' }, { metadata: [] }, { ifMatch: 'unquoted' }]) {
+    expect((await batch(add, { ...add, ...invalid })).status).toBe(400)
+  }
+  expect((await batch(add, { ...add, id: '' })).body.detail).toMatch(/^writes\[1\]: an id/)
+  expect(node.status().entries.images).toBe(0)
+  expect((await batch(add, add, { op: 'remove', type: 'snapshots', id: 'i' })).body.items).toMatchObject([
+    { type: 'images', id: 'i', status: 201, created: true, etag: expect.any(String) },
+    { status: 412, code: 'CONDITION_FAILED' },
+    { type: 'snapshots', status: 404, code: 'CATALOG_NOT_FOUND' },
+  ])
+  expect(await batch()).toMatchObject({ status: 200, body: { items: [] } })
+})
+
 test('events report changes of this node and of others', async () => {
   const { url, node } = await served()
   const stop = new AbortController()
@@ -262,6 +298,7 @@ test('returns status, metrics and description', async () => {
   expect(metrics).toContain('joinery_catalog_entries{type="images"} 1\n')
   const { body } = await ask(url, 'GET', '/openapi.json')
   expect(Object.keys(body.paths as object).sort()).toEqual([
+    '/catalog/batch',
     '/catalog/conflicts',
     '/catalog/placement',
     '/catalog/query',

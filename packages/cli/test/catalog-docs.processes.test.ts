@@ -74,7 +74,7 @@ async function runExamples(file: string, nodes: ServingHere[]): Promise<number> 
 test('every request of docs/guides/catalog.md gets the documented response', async () => {
   const flags = ['--node-id', 'node1', '--addr', '127.0.0.1:0', '--data', temporaryDirectory()]
   const node = await serveHere(flags, {}, ['catalog', 'serve'])
-  expect(await runExamples(join(ROOT, 'docs/guides/catalog.md'), [node])).toBe(3)
+  expect(await runExamples(join(ROOT, 'docs/guides/catalog.md'), [node])).toBe(5)
   expect(await node.stop()).toBe(0)
 })
 

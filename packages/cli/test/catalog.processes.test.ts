@@ -109,6 +109,20 @@ test('an import restores an export in every format; an invalid file adds nothing
   await Promise.all([a.stop(), b.stop()])
 })
 
+test('an import takes many entries, and those that have outgrown one write', async () => {
+  const directory = temporaryDirectory()
+  const a = await node('a', directory)
+  const file = join(directory, 'entries')
+  const fields = (length: number, value: string) =>
+    Object.fromEntries(Array.from({ length }, (_, i) => [`f${i}`, value]))
+  const all = [fields(300, 'x'), fields(3, 'x'.repeat(100_000)), ...Array.from({ length: 1_000 }, () => ({}))]
+  const entries = all.map((metadata, i) => ({ type: 'images', id: `${1_000 + i}`, metadata }))
+  writeFileSync(file, JSON.stringify(entries))
+  expect(await catalog('import', file, '--peer', a.url)).toBe('1002 entries written\n')
+  expect(JSON.parse(await catalog('export', '--format', 'json', '--peer', a.url))).toEqual(entries)
+  await a.stop()
+})
+
 test('transfers everything to a node that lost its data and kept its name', async () => {
   const directory = temporaryDirectory()
   const [a, b] = [await node('a', directory), await node('b', directory)]

@@ -114,7 +114,8 @@ export const conditionErrors = {
   CONDITION_UNSUPPORTED: {
     status: 400,
     title: 'This write does not support conditional headers',
-    advice: 'Remove the header named in `detail`. If-Match and If-None-Match are supported for server documents.',
+    advice:
+      'Remove the header named in `detail`. If-Match and If-None-Match are supported for documents and catalog entries.',
   },
 }
 

@@ -9,6 +9,7 @@ import { documentOf, documents, PATTERN, shardOf } from '../model/shards.ts'
 import { parseQuery } from '../query/parse.ts'
 import { onlyId, type QueryPage, type QueryRequest } from '../query/query.ts'
 import type { Catalog } from '../types.ts'
+import { checkWrites } from '../writer.ts'
 import { type Operations, operationsOf, type Write } from './operations.ts'
 import { mergeStretches } from './search.ts'
 import type { GatheredCatalog, GatheredPage } from './types.ts'
@@ -60,6 +61,26 @@ class Gathering implements GatheredCatalog {
       if (error instanceof CatalogError && error.code === 'CATALOG_NOT_FOUND') this.#gatherer.requireNoLoss()
       throw error
     }
+  }
+
+  batch: GatheredCatalog['batch'] = async (writes, options = {}) => {
+    if (!this.#gatherer.isSharded) return await this.#catalog.batch(writes, options)
+    checkWrites(writes, this.#catalog.limits)
+    const byDocument = Map.groupBy(writes.entries(), ([, write]) => documentFor(write))
+    const argumentFor = (some: readonly string[]) => ({
+      writes: some.flatMap((each) => byDocument.get(each) ?? []),
+      options,
+    })
+    const gathered = await this.#gatherer.gather(
+      this.#operations.batch,
+      [...byDocument.keys()],
+      argumentFor,
+      this.#context,
+    )
+    const numbered = this.#gatherer.whole(gathered).flat()
+    const outcomes = numbered.sort(([a], [b]) => a - b).map(([, outcome]) => outcome)
+    if (outcomes.some((each) => 'code' in each && each.code === 'CATALOG_NOT_FOUND')) this.#gatherer.requireNoLoss()
+    return outcomes
   }
 
   get: GatheredCatalog['get'] = async (entry, { explain = false } = {}) => {

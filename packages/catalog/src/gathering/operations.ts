@@ -8,7 +8,7 @@ import type { ConflictPage, ConflictsOptions } from '../model/conflicts.ts'
 import type { LastWrite } from '../model/explain.ts'
 import { type EntryKey, kinds } from '../model/kinds.ts'
 import { documents as allDocuments, documentOf, type Shard, shardIn, shardOf, shards } from '../model/shards.ts'
-import type { Catalog, Written } from '../types.ts'
+import type { Catalog, EntryWrite, WriteOptions, WriteOutcome, Written } from '../types.ts'
 import { readStretch, type Search, type Stretch } from './search.ts'
 import type { CatalogTotals, EntryEvent, ExplainedItem } from './types.ts'
 
@@ -16,14 +16,21 @@ export interface Write {
   readonly verb: 'add' | 'update' | 'remove'
   readonly entry: EntryKey
   readonly metadata?: unknown
-  readonly options: EditOptions
+  readonly options: WriteOptions
 }
+
+/** Items of a batch, each with its position in it. */
+type Numbered<T> = readonly (readonly [index: number, T])[]
 
 export interface Operations {
   readonly gatherer: Gatherer
   readonly tokens: ViewTokens<readonly EntryKey[]>
   readonly follower: Follower<EntryEvent>
   readonly write: Procedure<Write, Written>
+  readonly batch: Procedure<
+    { readonly writes: Numbered<EntryWrite>; readonly options: EditOptions },
+    Numbered<WriteOutcome>
+  >
   readonly get: Procedure<{ readonly entry: EntryKey; readonly explain: boolean }, ExplainedItem | undefined>
   readonly search: Procedure<Search, Stretch>
   readonly lastWrites: Procedure<readonly EntryKey[], readonly (EntryKey & { readonly changed: LastWrite })[]>
@@ -56,6 +63,18 @@ function defineOperations(catalog: Catalog, gatherer: Gatherer): Operations {
       kind: 'command',
       run: ({ verb, entry, metadata, options }: Write) =>
         verb === 'remove' ? catalog.remove(entry, options) : catalog[verb](entry, metadata, options),
+    }),
+    batch: gatherer.define('batch', {
+      kind: 'command',
+      async run({ writes, options }, documents) {
+        const held = new Set(documents)
+        const own = writes.filter(([, write]) => held.has(documentOf(shardOf(write))))
+        const outcomes = await catalog.batch(
+          own.map(([, write]) => write),
+          options,
+        )
+        return own.map(([index], i) => [index, outcomes[i] as WriteOutcome] as const)
+      },
     }),
     get: query('get', async ({ entry, explain }) => {
       if (explain) await catalogLoaded(catalog, [entry])

@@ -4,7 +4,7 @@ import type { ConflictPage } from '../model/conflicts.ts'
 import type { Explanation, LastWrite } from '../model/explain.ts'
 import type { EntryKey, Kind } from '../model/kinds.ts'
 import type { QueryItem, QueryRequest } from '../query/query.ts'
-import type { Written } from '../types.ts'
+import type { EntryWrite, WriteOptions, WriteOutcome, Written } from '../types.ts'
 
 /** One page of search results from all shards. */
 export interface GatheredPage extends MaybeIncomplete {
@@ -38,11 +38,13 @@ export interface EntryEvent extends EntryKey {
  */
 export interface GatheredCatalog {
   /** Adds an entry, or updates the metadata of an existing one. */
-  add(entry: EntryKey, metadata?: unknown, options?: EditOptions): Promise<Written>
+  add(entry: EntryKey, metadata?: unknown, options?: WriteOptions): Promise<Written>
   /** Writes fields of an existing entry. */
-  update(entry: EntryKey, metadata: unknown, options?: EditOptions): Promise<Written>
+  update(entry: EntryKey, metadata: unknown, options?: WriteOptions): Promise<Written>
   /** Removes an entry. */
-  remove(entry: EntryKey, options?: EditOptions): Promise<Written>
+  remove(entry: EntryKey, options?: WriteOptions): Promise<Written>
+  /** Makes many writes. If an owner fails, the others may have made theirs. */
+  batch(writes: readonly EntryWrite[], options?: EditOptions): Promise<WriteOutcome[]>
   /** Returns an entry, or undefined if it does not exist. With `explain`, adds the winning and losing writes. */
   get(entry: EntryKey, options?: { readonly explain?: boolean | undefined }): Promise<ExplainedItem | undefined>
   /** Returns one page of matching entries. With `changed`, adds the last write to each. */

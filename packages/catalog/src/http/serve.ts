@@ -17,7 +17,7 @@ import { asCatalogRefusal } from '../map-errors.ts'
 import { catalogTokens } from '../tokens.ts'
 import type { Catalog } from '../types.ts'
 import { addDeltaRoutes } from './delta-routes.ts'
-import { addEntryRoutes } from './entry-routes.ts'
+import { addEntryRoutes, isTagged } from './entry-routes.ts'
 import { addQueryRoutes } from './query-routes.ts'
 import { scopeOf } from './token-scope.ts'
 
@@ -44,6 +44,7 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
     table: { ...catalogErrors, ...shardingErrors },
     parameters: { id: { name: 'the id', bytesMax, about } },
     routeOf,
+    isTagged,
     asRefusal: asCatalogRefusal,
     storeLost: () => catalog.node.storeLost ?? catalog.node.storeFull,
     receipts: () => nodeReceipts(catalog.node),

@@ -48,9 +48,13 @@ function normal(name: string, value: unknown): JsonValue {
 }
 
 /** Returns `found`, or throws `CATALOG_NOT_FOUND` if it is undefined. */
-export function requireEntry<T>({ kind, id }: EntryKey, found: T | undefined): T {
+export function requireEntry<T>(entry: EntryKey, found: T | undefined): T {
   if (found !== undefined) return found
-  throw new CatalogError('CATALOG_NOT_FOUND', `entry ${JSON.stringify(id)} was not found in the ${kind} on this node`)
+  throw new CatalogError('CATALOG_NOT_FOUND', absenceOf(entry))
+}
+
+export function absenceOf({ kind, id }: EntryKey): string {
+  return `entry ${JSON.stringify(id)} was not found in the ${kind} on this node`
 }
 
 function refuse(detail: string): never {

@@ -13,8 +13,11 @@ const PREFIX = 'catalog/'
 
 export const shards: readonly Shard[] = Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, '0'))
 
-/** Returns an entry's shard: the first byte of the SHA-256 hash of `kind:id`. */
-export function shardOf({ kind, id }: EntryKey): Shard {
+/**
+ * Returns an entry's shard: the first byte of the SHA-256 hash of `kind:id`, in hexadecimal. A batch is faster the
+ * fewer shards it spans.
+ */
+export function shardOf({ kind, id }: EntryKey): string {
   return shards[hash('sha256', `${kind}:${id}`, 'binary').charCodeAt(0)] as Shard
 }
 

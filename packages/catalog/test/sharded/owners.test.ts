@@ -2,7 +2,7 @@
 import { rosterOf } from '@joinery/node'
 import { expect, test } from 'vitest'
 import { REQUEST } from '../../../sync/src/replication/placement/wire.ts'
-import { type Catalog, catalogSharding, type EntryEvent, gatherCatalog } from '../../src/index.ts'
+import { type Catalog, catalogSharding, type EntryEvent, entityTag, gatherCatalog } from '../../src/index.ts'
 import { documentOf, shardOf } from '../../src/model/shards.ts'
 import { codeOf } from '../catalogs.ts'
 import { World } from './world.ts'
@@ -153,4 +153,23 @@ test('a watcher hears of each change once, of no move, and of missing owners', a
   await world.start('c')
   await world.until(() => resets.at(-1) === undefined, 'all owners are followed again')
   expect(events).toHaveLength(entries.length)
+})
+
+test('a batch reaches the owners of its entries, which check its conditions', async () => {
+  const { world, a } = await sharded(1)
+  const gathered = gatherCatalog(a)
+  const writes = entries.flatMap((entry) => {
+    const write = { op: 'update', ...entry, ifMatch: entityTag({ metadata: { secret: entry.id } }) } as const
+    return [1, 2].map((n) => ({ ...write, metadata: { n } }))
+  })
+  expect(await world.finish(gathered.batch(writes))).toMatchObject(
+    entries.flatMap((entry) => [
+      { ...entry, created: false },
+      { ...entry, code: 'CONDITION_FAILED' },
+    ]),
+  )
+  expect((await world.finish(gathered.query({ q: 'n:1' }))).items).toHaveLength(entries.length)
+  for (const entry of entries.slice(0, 6)) {
+    expect(await world.finish(codeOf(() => gathered.add(entry, {}, { ifNoneMatch: '*' })))).toBe('CONDITION_FAILED')
+  }
 })

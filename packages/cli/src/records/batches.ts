@@ -30,8 +30,8 @@ export function* sizedBatches<T>(items: Iterable<T>, { count, bytes }: BatchLimi
 
 /** Returns at least one part. */
 export function splitFields(fields: Fields, limits: BatchLimits): Fields[] {
-  const parts = Array.from(sizedBatches(Object.entries(fields), limits), Object.fromEntries)
-  return parts.length === 0 ? [fields] : parts
+  if (Object.keys(fields).length <= limits.count && jsonBytes(fields) <= limits.bytes) return [fields]
+  return Array.from(sizedBatches(Object.entries(fields), limits), Object.fromEntries)
 }
 
 interface BatchWrites {

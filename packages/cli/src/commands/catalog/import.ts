@@ -1,15 +1,17 @@
 /** `joinery catalog import`: imports entries from a file. */
-import { catalogLimits, checkId, checkMetadata, isKind, kinds } from '@joinery/catalog'
-import type { JsonValue } from '@joinery/core'
+import { catalogLimits, checkId, checkMetadata, isKind, type Kind, kinds, shardOf } from '@joinery/catalog'
+import { batches, isObject } from '@joinery/core/internal'
 import { choice } from '../../options/options.ts'
 import type { Environment } from '../../process/environment.ts'
 import { printLine } from '../../process/output.ts'
-import { type FileRecord, type RecordShape, refuseLine } from '../../records/record.ts'
+import { type BatchLimits, splitFields, writeBatches } from '../../records/batches.ts'
+import { type Fields, type FileRecord, type RecordShape, refuseLine } from '../../records/record.ts'
 import { readRecords } from '../../records/record-file.ts'
-import { concurrentGroups, writeRecords } from '../../records/write-records.ts'
 import { hostApi, type QueryOptions } from '../../remote/host-api.ts'
 
-const WRITES_AT_ONCE = 64
+/** The records that are ordered by shard together. A request is faster the fewer shards it spans. */
+const BATCH: BatchLimits = { count: 10 * catalogLimits.batchMax, bytes: 4_194_304 }
+const WRITE: BatchLimits = { count: catalogLimits.fieldsMax, bytes: catalogLimits.metadataBytesMax }
 
 const shape: RecordShape = {
   key: 'id',
@@ -24,29 +26,38 @@ export interface ImportOptions extends QueryOptions {
 }
 
 /** Imports entries from a file. Validates all of them before adding any. */
-export async function importEntries({ file, type, ...target }: ImportOptions, { stdout }: Environment): Promise<void> {
+export async function importEntries({ file, type, ...target }: ImportOptions, environment: Environment): Promise<void> {
   if (type !== undefined) choice('--type', type, kinds)
   const records = await readRecords(file, shape)
-  for (const record of records) check(record, type)
-  const api = hostApi(target)
   const names = new Set<string>()
-  const pathOf = ({ fields }: FileRecord): string =>
-    `/${fields.type ?? type}/add/${encodeURIComponent(String(fields.id))}`
-  const groups = function* () {
-    for (const group of concurrentGroups(records, pathOf, WRITES_AT_ONCE)) {
-      for (const record of group) names.add(pathOf(record))
-      yield group.map((record) => ({
-        records: [record],
-        write: () => api.send('POST', pathOf(record), (record.fields.metadata ?? {}) as object),
-      }))
+  let total = 0
+  for (const record of records) {
+    check(record, type)
+    names.add(`${record.fields.type ?? type}/${record.fields.id}`)
+    total += 1
+  }
+  const api = hostApi(target)
+  const write = async (batch: readonly FileRecord[]): Promise<void> => {
+    const all = batch.flatMap(({ fields }) => {
+      const entry = { op: 'add', type: (fields.type ?? type) as Kind, id: fields.id as string }
+      return partsOf(fields).map((metadata) => ({ ...entry, metadata }))
+    })
+    const byShard = Map.groupBy(all, ({ type: kind, id }) => shardOf({ kind, id }))
+    for (const writes of batches([...byShard.values()].flat(), catalogLimits.batchMax)) {
+      await api.send('POST', '/catalog/batch', { writes })
     }
   }
-  await writeRecords(groups())
-  printLine(stdout, target.json ? { written: names.size } : `${names.size} entries written`)
+  await writeBatches(records, { limits: BATCH, total, write }, environment)
+  printLine(environment.stdout, target.json ? { written: names.size } : `${names.size} entries written`)
+}
+
+/** Returns the metadata of each write. An entry can have collected more fields than one write may have. */
+function partsOf({ metadata = {} }: Fields): readonly unknown[] {
+  return isObject(metadata) ? splitFields(metadata, WRITE) : [metadata]
 }
 
 function check({ fields, line }: FileRecord, typeOfAll: string | undefined): void {
-  const { type = typeOfAll, id, metadata = {}, ...others } = fields
+  const { type = typeOfAll, id, metadata: _metadata, ...others } = fields
   const advice = `Nothing was written. Expected an entry such as ${shape.example}.`
   if (typeof type !== 'string' || !isKind(type)) {
     const what = type === undefined ? '"type" is missing' : `unknown entry type ${JSON.stringify(type)}`
@@ -56,7 +67,7 @@ function check({ fields, line }: FileRecord, typeOfAll: string | undefined): voi
   if (other !== undefined) refuseLine(line, `field ${JSON.stringify(other)} must be inside "metadata"`, advice)
   try {
     checkId(id as string, catalogLimits)
-    checkMetadata(metadata as JsonValue, catalogLimits)
+    for (const part of partsOf(fields)) checkMetadata(part, catalogLimits)
   } catch (error) {
     refuseLine(line, (error as Error).message, advice)
   }
