@@ -262,7 +262,12 @@ test('events report changes of this node and of others', async () => {
   await node.apply(JSON.parse(JSON.stringify(other.deltas('x').deltas)) as unknown[])
   await node.remove({ kind: 'images', id: 'i' })
   await until(() => text.includes('event: gone'))
-  expect(text.split('\n\n').filter((frame) => frame.startsWith('event'))).toEqual([
+  expect(
+    text
+      .replaceAll(/\nid: .*/g, '')
+      .split('\n\n')
+      .filter((frame) => frame.startsWith('event')),
+  ).toEqual([
     'event: reset\ndata: {}',
     'event: entry\ndata: {"type":"images","id":"i","metadata":{"x":1},"origin":"local"}',
     'event: entry\ndata: {"type":"images","id":"j","metadata":{"y":1},"origin":"remote"}',
@@ -270,6 +275,59 @@ test('events report changes of this node and of others', async () => {
   ])
   stop.abort()
   await reading
+})
+
+describe('a watch', () => {
+  /** Reads events up to one with the given text, and disconnects. Returns their names or entries, and the last id. */
+  async function watch(url: string, end: string, lastId?: string) {
+    const response = await fetch(`${url}/events`, { headers: lastId === undefined ? {} : { 'last-event-id': lastId } })
+    let text = ''
+    for await (const chunk of response.body as unknown as AsyncIterable<Uint8Array>) {
+      text += Buffer.from(chunk).toString()
+      if (text.endsWith('\n\n') && text.includes(end)) break
+    }
+    const events = [...text.matchAll(/^event: (\w+)\ndata: (.*)\nid: (.*)/gm)]
+    const seen = events.map(([, name, data = '']) => `${name} ${JSON.parse(data).id ?? ''}`.trim())
+    return { seen, id: events.at(-1)?.[3] ?? lastId }
+  }
+  const image = (id: string) => ({ kind: 'images', id }) as const
+
+  test('resumes after its last event, also if the rest exceeds the queue of a stream', async () => {
+    const { url, node } = await served()
+    const first = await watch(url, 'reset')
+    const ids = Array.from({ length: 30 }, (_, i) => `i${i}`)
+    for (const id of ids) await node.add(image(id), { note: 'x'.repeat(50_000) })
+    await node.remove(image('i0'))
+    const second = await watch(url, 'event: gone', first.id)
+    expect(second.seen).toEqual([...ids.map((id) => `entry ${id}`), 'gone i0'])
+    expect((await watch(url, ': resumed', second.id)).seen).toEqual([])
+    await node.add(image('last'))
+    expect((await watch(url, 'last', second.id)).seen).toEqual(['entry last'])
+  })
+
+  test('is reset if its events are gone, or are those of another node', async () => {
+    const [{ url, node }, other] = [await served({ limits: { watchKeptUnitsMax: 1_000 } }), await served()]
+    const { id } = await watch(url, 'reset')
+    for (const each of [id, `${id}7`, 'nonsense'])
+      expect((await watch(other.url, 'id: ', each)).seen).toEqual(['reset'])
+    expect((await watch(url, 'id: ', `${id}7`)).seen).toEqual(['reset'])
+    await node.add(image('large'), { note: 'x'.repeat(1_000) })
+    await node.add(image('small'))
+    expect((await watch(url, 'id: ', id)).seen).toEqual(['reset'])
+  })
+
+  test('ends some time after its last reader has left', async () => {
+    const { url, node } = await served({ limits: { watchKeptMs: 1 } })
+    const subscribe = node.subscribe.bind(node)
+    const ended = Promise.withResolvers<void>()
+    vi.spyOn(node, 'subscribe').mockImplementation((listener) => {
+      const unsubscribe = subscribe(listener)
+      return () => ended.resolve(unsubscribe())
+    })
+    const { id } = await watch(url, 'reset')
+    await ended.promise
+    expect((await watch(url, 'id: ', id)).seen).toEqual(['reset'])
+  })
 })
 
 test('once there are keys, every request needs one', async () => {

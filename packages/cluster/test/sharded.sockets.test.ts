@@ -134,7 +134,9 @@ test('no response looks complete while an owner is down', async () => {
     text += Buffer.from(chunk).toString()
     if (text.includes('event: incomplete')) break
   }
-  expect(text).toMatch(/event: reset\ndata: \{\}\n\nevent: incomplete\ndata: \{"shards":\d+,"nodes":\["c"\]\}/)
+  expect(text).toMatch(
+    /event: reset\ndata: \{\}\n(?:id: .*\n)?\nevent: incomplete\ndata: \{"shards":\d+,"nodes":\["c"\]\}/,
+  )
 })
 
 test('a change of the rule can be planned, and an impossible one is refused', async () => {

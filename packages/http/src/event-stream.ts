@@ -1,8 +1,8 @@
 /** An event stream with backpressure: a slow reader misses events and receives the full state when it catches up. */
 import type { Scheduler } from '@joinery/sync'
 
-/** Sends a frame. If `last` is true, the stream ends after it. */
-type Take = (frame: string, last: boolean) => void
+/** Sends a frame, and returns false if it was dropped. If `last` is true, the stream ends after it. */
+export type Take = (frame: string, last: boolean) => boolean
 /** Starts sending events. Resolves to a function that stops them. */
 type Begin = (take: Take) => Promise<() => void>
 
@@ -77,6 +77,8 @@ class EventSource {
     this.begin(this.#options.catchUp).then(
       () => {
         this.#restarting = false
+        // The reader may have fallen behind again, and then emptied the queue.
+        if (this.#hasRoom) this.pull()
       },
       () => {
         // End the stream. The client will reconnect, and gets an error response if the failure persists.
@@ -95,14 +97,15 @@ class EventSource {
   }
 
   readonly take: Take = (frame, last) => {
-    if (this.#ended || this.#behind) return
+    if (this.#ended || this.#behind) return false
     // The queue is full: drop the event, and send the full state later.
     if (!last && !this.#hasRoom) {
       this.#behind = true
-      return
+      return false
     }
     this.#controller?.enqueue(this.#encoder.encode(frame))
     if (last) this.end()
+    return true
   }
 
   get #hasRoom(): boolean {

@@ -95,7 +95,7 @@ export function writeGuard(
 }
 
 const EXPOSED = 'X-Request-ID, Retry-After, Location, ETag, RateLimit, RateLimit-Policy'
-const HEADERS = ['Content-Type', 'X-API-Key', 'X-Request-ID', 'If-Match', 'If-None-Match']
+const HEADERS = ['Content-Type', 'X-API-Key', 'X-Request-ID', 'If-Match', 'If-None-Match', 'Last-Event-ID']
 const PREFLIGHT_SECONDS = '600'
 
 export interface CrossOriginOptions {

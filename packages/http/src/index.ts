@@ -57,7 +57,7 @@ export { type BoundedLog, type BoundedLogOptions, boundedLog, type LogMembers, l
 export { type FailureShown, shownFailure } from './log/failure.ts'
 export { type ApiInfo, addDescription, addHealthRoutes, addMetricsRoute, type DescribeRoute } from './meta.ts'
 export { belowMount, checkMountPath } from './mount.ts'
-export { type NewsOptions, newsStream, type Tell } from './news-stream.ts'
+export type { Tell } from './news-stream.ts'
 export { Pending } from './pending.ts'
 export { type Problem, problemOf, problemResponse } from './problem.ts'
 export { requestListener } from './request-listener.ts'

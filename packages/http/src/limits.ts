@@ -43,6 +43,10 @@ export const defaultHttpLimits = {
   streamsTenantMax: 750,
   /** Interval between heartbeats on an idle stream, so that proxies keep it open. */
   streamHeartbeatMs: 15_000,
+  /** How long a node goes on collecting the events of a watch after its last reader has left, so that it can resume. */
+  watchKeptMs: 300_000,
+  /** Maximum length of the events that a node keeps for readers that resume or fall behind. */
+  watchKeptUnitsMax: 8_388_608,
   /** Average rate of log lines of each kind (done, refused, failed). Excess lines are counted but not written. */
   logLinesPerSecondMax: 200,
   /** Maximum number of log lines of each kind (done, refused, failed) in a burst. */

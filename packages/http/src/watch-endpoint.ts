@@ -3,7 +3,7 @@
 import type { Scheduler } from '@joinery/sync'
 import * as z from 'zod'
 import { addEndpoint, type Endpoints } from './endpoint.ts'
-import { newsStream, type Tell } from './news-stream.ts'
+import { News, type Tell } from './news-stream.ts'
 
 export interface WatchEndpoint {
   readonly path: string
@@ -18,16 +18,17 @@ export function addWatchEndpoint<Code extends string>(
   to: Endpoints<Code> & { readonly scheduler: Scheduler },
   { path, operationId, events, watch }: WatchEndpoint,
 ): void {
+  const news = new News({ ...to, watch })
   addEndpoint<unknown, undefined, Code>(to, {
     method: 'get',
     path,
     operationId,
     summary: 'Watch for changes',
-    description: `Server-Sent Events: ${events} \`reset\` is sent first, and again after missed events: reload all data when it arrives.`,
+    description: `Server-Sent Events: ${events} \`reset\` is sent first, and again after missed events: reload all data when it arrives. With the header \`Last-Event-ID\`, the stream continues after that event instead, if this node still has the later ones.`,
     query: z.strictObject({}),
     mediaType: 'text/event-stream',
     answers: { 200: { description: 'Events, until either side closes the stream.', schema: z.string() } },
     refusals: [],
-    handle: (input) => newsStream({ ...to, watch }, input),
+    handle: (input) => news.stream(input),
   })
 }

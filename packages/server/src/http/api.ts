@@ -32,7 +32,6 @@ const HEADERS = [
   'X-Tenant-ID',
   'X-Node-ID',
   'Idempotency-Key',
-  'Last-Event-ID',
   'X-Sync-Link',
   'X-Sync-Turn',
   'Content-Range',

@@ -23,7 +23,7 @@ export interface ReplicaRoutesOptions extends ReplicaClocks {
 
 /** What an API with these routes must declare. */
 export const replicaApi: Required<Pick<Api<string>, 'headers' | 'isTagged'>> = {
-  headers: ['Accept', 'Last-Event-ID'],
+  headers: ['Accept'],
   isTagged,
 }
 
