@@ -29,6 +29,25 @@ test.each(['sqlite', 'leveldb'])('a %s store gets a new id, and keeps its data',
   expect(found).toEqual([{ storeId, continuous: true }, '1'])
 })
 
+test('a migration moves the share of a bounded counter, to and from PostgreSQL', async () => {
+  const local = (name: string) => `sqlite:${join(temporaryDirectory(), name)}`
+  const [first, second, third] = [local('first'), `${postgres.url}?schema=moved`, local('third')]
+  const count = async (store: string, type: string, by: number) => {
+    const server = await serveHere(['--store', store])
+    const { status } = await call(server, 'POST', 'docs/stock/ops', { type: 'bcounter', ops: [{ type, by }] })
+    await server.stop()
+    return status
+  }
+  expect(await count(first, 'increment', 10)).toBe(200)
+  for (const [from, to] of [
+    [first, second],
+    [second, third],
+  ] as const) {
+    expect(await joineryHere(['migrate', '--from', from, '--to', to])).toMatchObject({ code: 0 })
+    expect([await count(from, 'decrement', 5), await count(to, 'decrement', 5)]).toEqual([409, 200])
+  }
+})
+
 test('on PostgreSQL, earlier versions, ETags and positions are refused, and counters can be begun again', async () => {
   const store = `${postgres.url}?schema=marked`
   const count = (server: ServingHere, type: string, more = {}) =>

@@ -83,6 +83,18 @@ it('moves credits and watches with their document', async () => {
   expect(await read(tokyo, 'eu/a')).toEqual({ stock: 0 })
 })
 
+it('gives an owner the credits that another node adds, also in a new document', async () => {
+  const { paris, tokyo, all } = await threeNodes()
+  const stock = (doc: Doc) => doc.field('stock', boundedCounter())
+  await placementOf(tokyo).place({ pattern: 'eu/*', nodes: ['paris'] })
+  await settled(all)
+  for (const amount of [5, 3]) await tokyo.edit('eu/a', (doc) => stock(doc).increment(amount))
+  expect(await tokyo.read('eu/a', (doc) => stock(doc).rights())).toBe(0)
+  await tokyo.stop()
+  await paris.edit('eu/a', (doc) => stock(doc).decrement(8))
+  expect(await read(paris, 'eu/a')).toEqual({ stock: 0 })
+})
+
 it('retries a failed drop, and erases after a restart if it could not before', async () => {
   const failure = new StoreError('STORE_IO', 'the disk failed')
   const scrub = vi.fn().mockRejectedValue(failure)

@@ -22,6 +22,7 @@ import {
   requireNamedLogs,
   restoreAccess,
 } from '../access-log/restored-access.ts'
+import { moveServerActor } from '../documents/server-actor.ts'
 import { IdentityImport, type ImportedIdentities } from '../features/encryption/archived-identities.ts'
 import { adoptWebhooks, type CarriedWebhook, readWebhooks } from '../features/webhooks/carried.ts'
 import type { ImportGuard } from '../recovery/import-guard.ts'
@@ -166,12 +167,14 @@ interface Migrating extends Pick<MigrateOptions, Reporting | 'from'> {
   /** The path of the target store, if it is in the file system. */
   readonly path: string | undefined
   readonly nowMs: () => number
+  /** Called if the source cannot be written, and so keeps the server's share of bounded counters. */
+  readonly onShareLeft: () => void
 }
 
-/** Copies a store with its files and webhooks into an empty store. */
+/** Copies a store with its files and webhooks into an empty store, which takes over its share of bounded counters. */
 export function migrateInto(
   target: TargetFiles,
-  { from, files, path, nowMs, ...options }: Migrating,
+  { from, files, path, nowMs, onShareLeft, ...options }: Migrating,
 ): Promise<Migrated> {
   return migrate({
     ...options,
@@ -184,6 +187,7 @@ export function migrateInto(
       await carryMissingWrites(from, target.store)
       await target.list()
       await migrateAccess(from, { store: target.store, path, nowMs })
+      if (!(await moveServerActor(from, target.store))) onShareLeft()
     },
   })
 }

@@ -8,9 +8,11 @@ import {
   ownValuePrefix,
   requireFinished,
   type Store,
+  StoreError,
   type StoreIdentity,
   setBoundValue,
 } from '@joinery/sync'
+import { StoreId } from './store-id.ts'
 
 const VALUE = `${ownValuePrefix}server/actor`
 
@@ -46,4 +48,25 @@ export async function serverActor({ store, clock, epoch, name = 'server' }: Serv
 export async function serverActors(store: Pick<Store, 'values'>): Promise<readonly ActorId[]> {
   // Strip the suffix that binds each value to its store.
   return (await store.values(VALUE)).map(({ value }) => parseActorId(value.replace(/\n.*/s, '')))
+}
+
+/**
+ * Moves the actor, and with it the server's share of bounded counters, into an unfinished copy of its store. Resolves
+ * to false if the source keeps it because it cannot be written.
+ */
+export async function moveServerActor(from: Store, to: Store): Promise<boolean> {
+  const [source, target] = [valueName(from.identity), valueName(to.identity)]
+  const id = await boundValue(from, source)
+  if (id === undefined) return true
+  // The source may have been set back unnoticed. With a renewed id, the actor writes only what needs its share.
+  await (await StoreId.open(to)).renew()
+  await setBoundValue(to, target, id)
+  try {
+    await from.setValue(source, undefined)
+    return true
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error
+    await to.setValue(target, undefined)
+    return false
+  }
 }

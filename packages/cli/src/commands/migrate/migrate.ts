@@ -7,6 +7,7 @@ import type { FilesFlag } from '../../admin/types.ts'
 import { requireIntact } from '../../data/damaged-files.ts'
 import { pieceCounter, reportingTarget } from '../../data/files-report.ts'
 import { type ReportFlags, report } from '../../data/report.ts'
+import { LOST_COUNTERS } from '../../data/restore-report.ts'
 import type { Environment } from '../../process/environment.ts'
 import { interruption } from '../../process/interruption.ts'
 import { progress } from '../../process/progress.ts'
@@ -43,6 +44,7 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
       nowMs,
       signal,
       onHash: said.onHash,
+      onShareLeft: () => stderr.write(`Warning: the source cannot be written. ${LOST_COUNTERS}`),
       onProgress: ({ phase, done, total }) => shown.update(phase, done, total),
     }).finally(shown.end)
     if (migrated.isResumed) stderr.write('Continued an interrupted migration.\n')

@@ -8,12 +8,13 @@ import { tombstoneOf } from '../documents/local-writes.ts'
 import { ReplicationError } from '../errors.ts'
 import type { NodeId } from '../messages/messages.ts'
 import { applyTo, type Borrowed, type Copy, isClean } from './borrowed.ts'
+import { holdsCredits, transferAll } from './credits.ts'
 import { PlacementError } from './errors.ts'
 import { absenceError, type Doubt } from './finder.ts'
 import { tryOwners } from './owner-calls.ts'
 import type { Access } from './ports.ts'
 import type { Site } from './site.ts'
-import { borrow, type Content, type Loan, store } from './wire.ts'
+import { borrow, type Content, heir, type Loan, store } from './wire.ts'
 
 export interface Job {
   readonly ticket: number
@@ -104,7 +105,27 @@ export class Borrower {
       return
     }
     if (made.parts.length === 0) this.#admit(job, copy, made)
-    else this.#store(job, copy, made)
+    else if (job.access.kind !== 'edit' || !holdsCredits(copy.document)) this.#store(job, copy, made)
+    else if (state === 'absent') {
+      // Only an owner that has the document can take its credits.
+      const giveUp = (): void => this.#fail(job, 'no owner has taken the credits')
+      this.#send(job, copy, made, () => this.#storeWithCredits(job, copy, made, giveUp))
+    } else this.#storeWithCredits(job, copy, made, (owners) => this.#giveUp(job.document, owners, undefined))
+  }
+
+  /** The actor of a borrowed copy does not last, so an owner gets its credits along with the change. */
+  #storeWithCredits(job: Job, copy: Copy, made: Made, giveUp: (owners: readonly NodeId[]) => void): void {
+    const site = this.#site
+    const attempt = (owner: NodeId, next: () => void): void => {
+      site.caller.call(owner, heir, { version: site.layout.version, key: made.key }, (actors) => {
+        const [actor] = actors ?? []
+        if (actor === undefined) return next()
+        const transfer = transferAll(copy.document, actor) as Uint8Array
+        this.#record(copy, transfer)
+        this.#store(job, copy, { ...made, parts: [...made.parts, transfer] }, owner)
+      })
+    }
+    tryOwners(site, job.document, { first: copy.owner, attempt, giveUp })
   }
 
   #make(access: Access, copy: Copy): Made {
@@ -120,31 +141,46 @@ export class Borrower {
         return { ...nothing, ...submitted(copy, access.changes) }
       default: {
         const bytes = access.write(document)?.slice()
-        if (bytes === undefined) return nothing
-        const change = readChangeRecord(bytes)
-        replica.histories?.written(change)
-        copy.bytes += bytes.length
-        this.#borrowed.written(copy)
-        return { ...nothing, parts: [bytes], headers: [change.header] }
+        return bytes === undefined ? nothing : { ...nothing, parts: [bytes], headers: [this.#record(copy, bytes)] }
       }
     }
   }
 
-  #store(job: Job, copy: Copy, made: Made): void {
-    const fail = (why: string): void => {
-      const message = `${why}: read ${JSON.stringify(job.document)} to check whether the change was stored`
-      this.#refuse(job, new PlacementError('PLACEMENT_UNCONFIRMED', message))
+  #record(copy: Copy, bytes: Uint8Array): ChangeHeader {
+    const change = readChangeRecord(bytes)
+    copy.replica.histories?.written(change)
+    copy.bytes += bytes.length
+    this.#borrowed.written(copy)
+    return change.header
+  }
+
+  #store(job: Job, copy: Copy, made: Made, taker?: NodeId): void {
+    const then = (owner: NodeId): void => {
+      this.#admit(job, copy, made)
+      if (job.access.kind === 'edit' && job.access.replicated) this.#replicate(made, owner)
     }
+    this.#send(job, copy, made, then, taker)
+  }
+
+  /** @param taker the heir. It is tried first even if it has lost the shard, so that it can pass the credits on. */
+  #send(job: Job, copy: Copy, made: Made, then: (owner: NodeId) => void, taker?: NodeId): void {
     const attempt = (owner: NodeId, next: () => void): void => {
       this.#site.caller.call(owner, store, made, (outcome) => {
         if (outcome === undefined) return next()
-        if (outcome === 'deleted') return fail('the document was deleted concurrently')
+        if (outcome === 'deleted') return this.#fail(job, 'the document was deleted concurrently')
         copy.owner = owner
-        this.#admit(job, copy, made)
-        if (job.access.kind === 'edit' && job.access.replicated) this.#replicate(made, owner)
+        then(owner)
       })
     }
-    tryOwners(this.#site, job.document, { first: copy.owner, attempt, giveUp: () => fail('no owner has responded') })
+    const giveUp = (): void => this.#fail(job, 'no owner has responded')
+    const toOwners = (): void => tryOwners(this.#site, job.document, { first: copy.owner, attempt, giveUp })
+    if (taker === undefined) toOwners()
+    else attempt(taker, toOwners)
+  }
+
+  #fail(job: Job, why: string): void {
+    const message = `${why}: read ${JSON.stringify(job.document)} to check whether the change was stored`
+    this.#refuse(job, new PlacementError('PLACEMENT_UNCONFIRMED', message))
   }
 
   /** Has a second owner store a change. The host reports a timeout. */

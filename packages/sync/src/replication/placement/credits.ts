@@ -1,4 +1,4 @@
-/** Passes the credits of bounded counters to a new owner. They belong to an actor, which a drop retires. */
+/** Passes the credits of bounded counters to an owner. They belong to an actor, which a drop or a restart retires. */
 import { type ActorId, BoundedCounter, type Container, Rga, type SchemaDoc, Struct } from '@joinery/core'
 import { childOf, fieldsOf } from '@joinery/core/internal'
 import type { IncarnationKey, NodeId } from '../messages/messages.ts'
@@ -26,6 +26,15 @@ function heldIn(document: SchemaDoc): BoundedCounter[] {
 
 export function holdsCredits(document: SchemaDoc | undefined): boolean {
   return document !== undefined && heldIn(document).length > 0
+}
+
+/** Returns the change that transfers all credits of a document's actor, if it has any. */
+export function transferAll(document: SchemaDoc, to: ActorId): Uint8Array | undefined {
+  return document
+    .change(() => {
+      for (const counter of heldIn(document)) counter.transfer(to, counter.rights())
+    })
+    ?.slice()
 }
 
 /** Transfers all credits to the first owner that takes them. If none does, the next offer tries again. */
@@ -65,11 +74,7 @@ function transfer(
     let bytes: Uint8Array | undefined
     if (replica === undefined) return then()
     writes.edit(key, CREDITS_TICKET, (document) => {
-      bytes = document
-        .change(() => {
-          for (const counter of heldIn(document)) counter.transfer(to.actor, counter.rights())
-        })
-        ?.slice()
+      bytes = transferAll(document, to.actor)
       return bytes
     })
     const parts = bytes && [bytes]

@@ -20,12 +20,10 @@ export function planStock(cluster: PlacedCluster, random: SeededRandom, endMs: n
   }
 }
 
-/** Only owners hold credits, so another node does nothing. */
+/** A node that does not store the document holds no credits, and so always adds some. */
 function trade(cluster: PlacedCluster, node: PlacedSimNode, document: string): void {
-  const write = (doc: Pick<Doc, 'actor' | 'change' | 'field'>): Uint8Array | undefined => {
-    if (doc.actor.id !== node.actorIn(document).id) return undefined
-    return doc.change(() => (stockOf(doc).rights() > 0 ? stockOf(doc).decrement(1) : stockOf(doc).increment(3)))
-  }
+  const write = (doc: Pick<Doc, 'change' | 'field'>): Uint8Array | undefined =>
+    doc.change(() => (stockOf(doc).rights() > 0 ? stockOf(doc).decrement(1) : stockOf(doc).increment(3)))
   cluster.request(node, { type: 'access', document, access: { kind: 'edit', write } }, () => {})
 }
 
