@@ -116,9 +116,9 @@ async function writeChange(
   writes: readonly CheckedWrite[],
   options: EditOptions | undefined,
 ): Promise<readonly WriteOutcome[]> {
-  const refusals = writes.flatMap((write) => refusalOf(write, to.get(write)) ?? [])
+  const judge = (write: CheckedWrite) => refusalOf(write, to.get(write))
   // There is no need to load the document.
-  if (refusals.length === writes.length) return refusals
+  if (writes.every(judge)) return writes.flatMap((write) => judge(write) ?? [])
   let made: (RefusedWrite | Omit<Written, 'change'>)[] = []
   const edit = (doc: Doc): void => {
     made = writes.map((write) => {
