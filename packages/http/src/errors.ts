@@ -119,6 +119,7 @@ export const conditionErrors = {
   },
 }
 
+/** The codes of the errors for conditional requests. */
 export type ConditionErrorCode = keyof typeof conditionErrors
 
 export interface RefusalOptions {
