@@ -3,7 +3,7 @@
  * Usage: test-tools.mjs [--check] integration|release|soak. With `--check`, it installs nothing.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -28,7 +28,9 @@ function packagesOf(programs, from) {
 function installFromDebian(programs) {
   const [whole, unpacked] = [packagesOf(programs, 'debian'), packagesOf(programs, 'unpacked')]
   const isRoot = process.getuid?.() === 0
-  if (whole.length + unpacked.length === 0 || !exists('apt-get') || !(isRoot || exists('sudo'))) return
+  // The mirror of Debian unstable is found in the updated package lists.
+  const count = whole.length + unpacked.length + packagesOf(programs, 'unstable').length
+  if (count === 0 || !exists('apt-get') || !(isRoot || exists('sudo'))) return
   const aptGet = [...(isRoot ? [] : ['sudo']), 'env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get']
   run([...aptGet, 'update'])
   run([
@@ -60,12 +62,38 @@ function unpack(name) {
   }
 }
 
-/** Installs a program from conda-forge or npm as `PROGRAM/bin/PROGRAM`. @param {string} program */
+/**
+ * Downloads from the machine's Debian mirror, with separate package lists so that the system's stay as they are.
+ * @param {string} name of a Debian package and its program @param {string} prefix
+ */
+function unpackUnstable(name, prefix) {
+  const query = ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian']
+  const [mirror] = execFileSync('apt-get', query, { encoding: 'utf8' }).split('\n')
+  if (!mirror) return
+  const download = mkdtempSync(join(tmpdir(), 'joinery-download-'))
+  try {
+    const [sources, lists] = [join(download, 'sources.list'), join(download, 'lists')]
+    writeFileSync(sources, `deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror} unstable main\n`)
+    mkdirSync(lists)
+    const folders = [`Etc::SourceList=${sources}`, 'Etc::SourceParts=-', `State::Lists=${lists}`, `Cache=${download}`]
+    const aptGet = ['apt-get', ...folders.map((setting) => `--option=Dir::${setting}`)]
+    run([...aptGet, 'update'])
+    run([...aptGet, 'download', name], download)
+    run(['sh', '-c', 'dpkg --extract *.deb files'], download)
+    cpSync(join(download, 'files/usr/sbin', name), join(prefix, 'bin', name))
+  } finally {
+    rmSync(download, { recursive: true })
+  }
+}
+
+/** Installs a program from conda-forge, Debian unstable or npm as `PROGRAM/bin/PROGRAM`. @param {string} program */
 function installLocally(program) {
   const { source } = requirements[program]
   const prefix = join(toolsDirectory, program)
   if (source.from === 'conda' && exists('micromamba')) {
     run(['micromamba', 'create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', source.packages])
+  } else if (source.from === 'unstable' && exists('apt-get')) {
+    unpackUnstable(source.packages, prefix)
   } else if (source.from === 'npm') {
     mkdirSync(join(prefix, 'bin'), { recursive: true })
     run(['npm', 'install', '--prefix', prefix, '--ignore-scripts', source.packages])

@@ -1,7 +1,7 @@
 # Runs the three servers in containers, on the network of the host: docker compose up
 services:
   hub: &server
-    image: nats:2.10
+    image: nats:2.15
     network_mode: host
     working_dir: /nats
     volumes: ["./:/conf:ro", "data:/nats/data"]

@@ -1,4 +1,5 @@
 /** The programs that tests need besides Node: which tests need them, where they come from, and where they are. */
+import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -10,6 +11,8 @@ export type Source =
   | { readonly from: 'debian'; readonly packages: string }
   /** A Debian package that is only unpacked, so that it starts no service. */
   | { readonly from: 'unpacked'; readonly packages: string }
+  /** A single program from Debian's unstable suite, for which the stable suites are too old. */
+  | { readonly from: 'unstable'; readonly packages: string }
   | { readonly from: 'conda'; readonly packages: string }
   /** `binary` is a pattern below `node_modules`. */
   | { readonly from: 'npm'; readonly packages: string; readonly binary: string }
@@ -26,6 +29,8 @@ export interface Requirement {
   readonly brew?: string
   /** Other names and absolute paths of the program. */
   readonly aliases?: readonly string[]
+  /** The oldest usable version. Older copies of the program are passed over. */
+  readonly minimum?: string
 }
 
 const debian = (packages: string): Source => ({ from: 'debian', packages })
@@ -35,7 +40,12 @@ const macApplication = (name: string, program = name): string => `/Applications/
 /** workerd is not listed, because `npm ci` installs it. */
 export const requirements: Readonly<Record<string, Requirement>> = {
   initdb: { stage: 'integration', source: debian('postgresql'), brew: 'postgresql@17', aliases: postgresPaths() },
-  'nats-server': { stage: 'integration', source: unpacked('nats-server'), brew: 'nats-server' },
+  'nats-server': {
+    stage: 'integration',
+    source: { from: 'unstable', packages: 'nats-server' },
+    brew: 'nats-server',
+    minimum: '2.11',
+  },
   mosquitto: { stage: 'integration', source: unpacked('mosquitto'), brew: 'mosquitto' },
   mosquitto_passwd: { stage: 'integration', source: unpacked('mosquitto'), brew: 'mosquitto' },
   chromium: {
@@ -94,7 +104,13 @@ function find(program: string): string | undefined {
   const names = named ? [named] : [...(requirements[program]?.aliases ?? []), program]
   return names
     .flatMap((name) => (name.includes('/') ? name : folders.map((folder) => join(folder, name))))
-    .find((path) => existsSync(path))
+    .find((path) => existsSync(path) && isRecent(path, requirements[program]?.minimum))
+}
+
+function isRecent(path: string, minimum: string | undefined): boolean {
+  if (minimum === undefined) return true
+  const [version = '0'] = /\d+\.\d+/.exec(spawnSync(path, ['--version'], { encoding: 'utf8' }).stdout) ?? []
+  return version.localeCompare(minimum, 'en', { numeric: true }) >= 0
 }
 
 /** Returns the path of a program. Throws with installation advice if it is missing. */
@@ -111,11 +127,12 @@ export function missingPrograms(stage: Stage): string[] {
 }
 
 export function installationAdvice(programs: readonly string[]): string {
-  const origins = { debian: 'Debian', unpacked: 'Debian', conda: 'conda-forge', npm: 'npm' }
+  const origins = { debian: 'Debian', unpacked: 'Debian', unstable: 'Debian unstable', conda: 'conda-forge', npm: 'npm' }
   const rows = programs.map((program) => {
-    const { source, brew } = requirements[program]!
+    const { source, brew, minimum } = requirements[program]!
     const homebrew = brew === undefined ? '' : `; Homebrew: ${brew}`
-    return `  ${program} (${origins[source.from]}: ${source.packages}${homebrew}), or set ${variableOf(program)} to its path`
+    const name = minimum === undefined ? program : `${program} ${minimum} or later`
+    return `  ${name} (${origins[source.from]}: ${source.packages}${homebrew}), or set ${variableOf(program)} to its path`
   })
   return ['These programs are missing. On Debian, "make test-tools" installs them.', ...rows].join('\n')
 }
