@@ -16,7 +16,7 @@ server_counts_none() {
 
 stop agent-b
 awk -v count="$COUNT" 'BEGIN { for (i = 0; i < count; i++) printf "{\"key\":\"replay.%d\",\"value\":\"%d\"}\n", i, i }' |
-  kv import - --nats-url "$A"
+  kv import - --nats-url "$A" 2>&1
 until_true "$COUNT operations wait at site b" at_least "$COUNT"
 echo "while the agent is down, Unprocessed Messages: $(waiting)"
 start_agent b "$B"

@@ -58,7 +58,11 @@ describe('a value', () => {
     expect(JSON.parse(stdout)).toMatchObject(shown)
     const file = join(temporaryDirectory(), 'shown')
     writeFileSync(file, stdout.replace('"json"', '"again"'))
-    expect(await kv('import', file)).toMatchObject({ code: 0, stdout: '1 written\n' })
+    expect(await kv('import', file)).toMatchObject({
+      code: 0,
+      stdout: '1 written\n',
+      stderr: 'importing  100%  1/1 records\n',
+    })
     expect(JSON.parse((await kv('get', 'again', '--json')).stdout)).toMatchObject(shown)
   })
 

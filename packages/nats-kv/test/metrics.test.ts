@@ -1,4 +1,5 @@
 /** Every metric has a description and a conventional name. */
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { section } from '../../core/test/source-tables.ts'
 import { natsKvInstruments } from '../src/metrics/instruments.ts'
@@ -18,3 +19,8 @@ it.each(natsKvInstruments.map((each) => [each.name, each] as const))(
     expect(help).toMatch(/^[A-Z].*\.$/)
   },
 )
+
+it.each(['alerts.yml', 'dashboard.json'])('deploy/nats/%s uses existing metrics', (file) => {
+  const used = readFileSync(new URL(`../../../deploy/nats/${file}`, import.meta.url), 'utf8').match(/joinery_\w+/g)
+  expect(natsKvInstruments.map(({ name }) => name)).toEqual(expect.arrayContaining(used ?? ['any metric']))
+})

@@ -21,6 +21,11 @@ const rows: readonly Row[] = [
   ['lag', 'Operations from other sites that have not been fetched yet.', ({ lag }) => lag],
   ['peers', 'Other sites with a live agent.', ({ peers }) => peers.filter((peer) => peer.isThere).length],
   [
+    'peers_silent',
+    'Other sites whose agent has fallen silent.',
+    ({ peers }) => peers.filter((peer) => !peer.isThere).length,
+  ],
+  [
     'peers_differing',
     'Other sites whose bucket differed from this one at their last heartbeat.',
     ({ peers }) => peers.filter((peer) => !peer.isEqual).length,

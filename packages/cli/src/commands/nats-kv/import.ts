@@ -4,6 +4,7 @@ import { type BucketWrite, openBucket, withConnection } from '@joinery/nats-kv'
 import type { NatsConnection } from '@nats-io/transport-node'
 import type { Environment } from '../../process/environment.ts'
 import { printLine } from '../../process/output.ts'
+import { progress } from '../../process/progress.ts'
 import { type FileRecord, type RecordShape, refuseLine } from '../../records/record.ts'
 import { readRecords } from '../../records/record-file.ts'
 import { concurrentGroups, writeRecords } from '../../records/write-records.ts'
@@ -67,7 +68,7 @@ function checkSizes(records: Iterable<FileRecord>, bytesMax: number): void {
 }
 
 /** Imports a file's records into a bucket. Validates the whole file before writing anything. */
-export async function importFile(options: BucketOptions, file: string, { stdout }: Environment): Promise<void> {
+export async function importFile(options: BucketOptions, file: string, environment: Environment): Promise<void> {
   const records = await readRecords(file, shape)
   let count = 0
   for (const record of records) {
@@ -79,12 +80,16 @@ export async function importFile(options: BucketOptions, file: string, { stdout 
     checkSizes(records, await valueBytesMax(site, bucket))
     const write = ({ key, value }: BucketWrite): Promise<unknown> =>
       value === null ? bucket.delete(key) : bucket.put(key, value)
+    const shown = progress(environment)
     const groups = function* () {
+      let done = 0
       for (const group of concurrentGroups(records, (record) => writeOf(record).key, WRITES_AT_ONCE)) {
         yield group.map((record) => ({ records: [record], write: () => write(writeOf(record)) }))
+        done += group.length
+        shown.update('importing', done, count, 'records')
       }
     }
-    await writeRecords(groups())
+    await writeRecords(groups()).finally(shown.end)
   })
-  printLine(stdout, options.json ? { written: count } : `${count} written`)
+  printLine(environment.stdout, options.json ? { written: count } : `${count} written`)
 }
