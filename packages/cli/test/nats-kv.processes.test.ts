@@ -92,8 +92,8 @@ describe('two sites', () => {
 
   it('replicate through a standby after an agent is killed', async () => {
     const [port] = await freePorts(1)
-    const [first, other] = [await agent(0, ['--standby']), await agent(1)]
-    const second = await agent(0, ['--standby', '--metrics-addr', `:${port}`], /serving metrics/)
+    const [first, other] = [await agent(0), await agent(1)]
+    const second = await agent(0, ['--metrics-addr', `:${port}`], /serving metrics/)
     const metrics = async () => await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
     expect(await metrics()).toMatch(/^joinery_nats_kv_standby 1$/m)
     expect((await fetch(`http://127.0.0.1:${port}/readyz`)).status).toBe(200)

@@ -25,7 +25,7 @@ export interface Agent {
  */
 export async function startAgent(options: AgentOptions): Promise<Agent> {
   const agent = await RunningAgent.open(options)
-  if (options.standby) return await Standby.start(agent, options)
+  if (options.standby ?? true) return await Standby.start(agent, options)
   await agent.start((ownership) => ownership.claim())
   return agent
 }

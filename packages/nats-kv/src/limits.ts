@@ -8,7 +8,7 @@ export const natsKvLimits = {
   clockTicksMax: 4_503_599_627_370_496,
   /** The highest valid Lamport time in third-party operations. Large enough for milliseconds since 1970. */
   foreignTicksMax: 4_398_046_511_104,
-  /** Message space reserved for headers and metadata. A value that exceeds the remaining space is not replicated. */
+  /** Message space reserved for headers and metadata. The bucket refuses values that exceed the remaining space. */
   envelopeBytes: 1_024,
   /** The number of Lamport times reserved as one block. After a crash, the block's unused times are skipped. */
   clockBlockTicks: 1_000,

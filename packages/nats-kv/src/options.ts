@@ -17,15 +17,13 @@ export interface AgentOptions {
   readonly peerDomains: readonly string[]
   /** When to compare the bucket with those of other sites. */
   readonly reconcile: ReconcileOptions
-  /** What to do with keys that were purged while no agent was running. */
-  readonly missing: 'restore' | 'delete'
   /** The maximum number of operations fetched per request. A batch counts as one. */
   readonly fetchBatch: number
   /** How long a request waits for new operations. */
   readonly fetchWaitMs: number
   /**
    * Whether to wait while another agent with the same `node` serves the bucket, and to take over when it stops or falls
-   * silent. By default, the start fails with `NATS_KV_AGENT_RUNS`.
+   * silent. On by default. If false, the start fails with `NATS_KV_AGENT_RUNS`.
    */
   readonly standby?: boolean
   /**

@@ -5,11 +5,13 @@ import { NatsKvError } from './errors.ts'
 import { natsKvLimits } from './limits.ts'
 import type { BlockClock } from './merge/block-clock.ts'
 import { type Override, Replica } from './merge/replica.ts'
+import { BucketComparison } from './nats/bucket-comparison.ts'
 import { BucketReader } from './nats/bucket-reader.ts'
 import { watchBucket } from './nats/bucket-watch.ts'
 import { ClockStore } from './nats/clock-store.ts'
 import { watchConnection } from './nats/connection-watch.ts'
 import { digestOf } from './nats/digest.ts'
+import { LogEraser } from './nats/log-eraser.ts'
 import { NatsBucket } from './nats/nats-bucket.ts'
 import { isForbidden } from './nats/nats-errors.ts'
 import { NatsMetas } from './nats/nats-metas.ts'
@@ -106,10 +108,14 @@ export class RunningAgent {
     const last = await recover(this.#site, replica, { source: this.#source, acknowledged, isSameBucket })
     requests.start()
     await entries.start()
-    const isWhole = replica.resumed(last)
-    await this.#restoreMissing(replica, isWhole ? this.#options.missing : 'restore')
+    const { missing, intact } = replica.resumed(last)
+    if (missing.length > 0) logger.warn({ keys: missing.length }, 'keys have vanished while no agent was running')
+    const comparison = new BucketComparison(this.#site, replica, entries)
+    await comparison.check(missing, intact)
     await operations.start()
-    this.#unwatch = await watchBucket(this.#site, this.#source.options, (error) => this.#fail(error))
+    this.#unwatch = await watchBucket(this.#site, this.#source.options, replica.table, comparison, (error) =>
+      this.#fail(error),
+    )
     if (closing.aborted) this.#unwatch()
     closing.throwIfAborted()
     this.#state = 'serving'
@@ -199,24 +205,24 @@ export class RunningAgent {
   #make(clock: BlockClock): Parts {
     const site = this.#site
     const { fetchBatch, fetchWaitMs, reconcile, batch: wantsBatches = false } = this.#options
-    const log = new NatsOperationLog(site, { own: this.#source.ownSubject, all: this.#source.options.subject })
+    const log = new NatsOperationLog(site, this.#source.options.subject)
+    const bucket = new NatsBucket(site)
     const replica = new Replica({
       node: site.node,
       clock,
-      bucket: new NatsBucket(site),
+      bucket,
       log,
       metas: this.#metas,
       digest: digestOf,
       onOverride: (override) => this.#logOverride(override),
     })
+    const eraser = new LogEraser(site, this.#source.options, replica.table, log)
     const operations = new OperationReader(site, {
       source: this.#source,
       take: (operation) => replica.operation(operation),
       stored: () => this.#metas.stored(),
-      // Skip the relay if links between NATS servers have already delivered the operation to the other sites.
-      relay: async (operation) => {
-        if (!log.reach.others) await log.publishToOwn(operation, 0)
-      },
+      erase: (operation, seq) => eraser.erase(operation, seq),
+      wasPurged: async (key) => (await bucket.next(key, 0))?.purges === true,
       fetchBatch,
       fetchWaitMs,
       onLost: (error) => this.#fail(error),
@@ -250,24 +256,6 @@ export class RunningAgent {
         onLost: (error) => this.#fail(error),
       }),
       requests: new AgentRequests(site, this.#instance, replica, () => this.status()),
-    }
-  }
-
-  /** Handles keys with merge metadata but no bucket entry: they were purged or lost while no agent was running. */
-  async #restoreMissing(replica: Replica, policy: AgentOptions['missing']): Promise<void> {
-    const { purged, lost } = replica.missing()
-    if (purged.length + lost.length === 0) return
-    const keys = { purged: purged.length, lost: lost.length }
-    this.#site.logger.warn({ keys, policy }, 'keys were purged or lost while no agent was running')
-    const isDeleting = policy === 'delete'
-    if (isDeleting) {
-      const bucket = new NatsBucket(this.#site)
-      await Promise.all(purged.map((key) => bucket.remove(key)))
-    }
-    for (const key of isDeleting ? lost : [...purged, ...lost]) {
-      replica.forget(key)
-      // Drop the metadata too. Otherwise the next start could mistake a lost, unrestored key for a purged one.
-      this.#metas.forget(key)
     }
   }
 

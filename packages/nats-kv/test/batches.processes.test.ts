@@ -22,16 +22,14 @@ async function expectBatching(site: TestSite, isBatching: boolean): Promise<void
 /** Writes at both sites until they are equal. Returns the number of batches that a subscriber at site a has seen. */
 async function countBatches(): Promise<number> {
   let batches = 0
-  const subscriptions = ['rep.kv.ops', 'rep.kv.ops.site.a'].map((subject) =>
-    a.connection.subscribe(subject, {
-      callback: (_, message) => {
-        if (Array.isArray(message.json())) batches += 1
-      },
-    }),
-  )
+  const subscription = a.connection.subscribe('rep.kv.ops', {
+    callback: (_, message) => {
+      if (Array.isArray(message.json())) batches += 1
+    },
+  })
   await Promise.all([a, b].map((site) => writeAtRandom(site, keys, 500)))
   await expectEqual(a, b)
-  for (const subscription of subscriptions) subscription.unsubscribe()
+  subscription.unsubscribe()
   return batches
 }
 

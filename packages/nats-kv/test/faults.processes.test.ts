@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { type NatsSite, startNatsSites, startRefusing } from '@joinery/test-servers'
 import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream'
 import { Kvm } from '@nats-io/kv'
-import { headers, TimeoutError } from '@nats-io/transport-node'
+import { headers } from '@nats-io/transport-node'
 import { afterAll, beforeEach, describe, expect, it } from 'vitest'
 import { pace } from '../../../scripts/vitest/pace.ts'
 import { patienceMs } from '../../../scripts/vitest/patience.ts'
@@ -27,26 +27,6 @@ beforeEach(async () => {
 function statusOf(site: TestSite) {
   if (site.agent === undefined) throw new Error('no agent runs there')
   return site.agent.status()
-}
-
-/**
- * Recreates the bucket while an agent reads it. nats-server 2.9 sometimes stops responding to JetStream requests when a
- * stream is created while the previous one is being deleted: then it is restarted.
- */
-async function remake(site: TestSite): Promise<void> {
-  const make = async () => {
-    const { streams } = await jetstreamManager(site.connection)
-    await streams.delete('KV_config')
-    await new Kvm(site.connection).create('config')
-  }
-  try {
-    await make()
-  } catch (error) {
-    if (!(error instanceof TimeoutError)) throw error
-    await site.server.stop('SIGKILL')
-    await site.server.start()
-    await eventually(async () => void (await new Kvm(site.connection).create('config')))
-  }
 }
 
 const keys = Array.from({ length: 100 }, (_, i) => `crash.${i}`)
@@ -98,23 +78,6 @@ describe('a bucket at two sites', () => {
     for (const site of [a, b]) await site.stopAgent()
   })
 
-  it('restores keys that were purged while no agent was running, or deletes them everywhere', async () => {
-    await a.bucket.put('purged', '1')
-    const manager = await jetstreamManager(b.connection)
-    for (const [policy, value] of [
-      ['restore', '1'],
-      ['delete', undefined],
-    ] as const) {
-      await a.bucket.put('written.later', policy)
-      await expectEqual(a, b)
-      await b.stopAgent()
-      await manager.streams.purge('KV_config', { filter: '$KV.config.purged' })
-      await b.startAgent({ missing: policy })
-      await eventually(async () => expect([await a.get('purged'), await b.get('purged')]).toEqual([value, value]))
-    }
-    await expectEqual(a, b)
-  })
-
   it.each([
     ['a bucket that was lost', (manager: JetStreamManager) => manager.streams.delete('KV_config')],
     [
@@ -128,12 +91,12 @@ describe('a bucket at two sites', () => {
         await b.connection.request('$KV.config_meta.lost', stamp, { headers: header, timeout: patienceMs })
       },
     ],
-  ])('gets back %s, also where purged keys are deleted everywhere', async (_, lose) => {
+  ])('gets back %s', async (_, lose) => {
     await a.bucket.put('lost', '1')
     await expectEqual(a, b)
     await b.stopAgent()
     await lose(await jetstreamManager(b.connection))
-    await b.startAgent({ missing: 'delete' })
+    await b.startAgent()
     await eventually(async () => expect(await b.get('lost')).toBe('1'))
     await expectEqual(a, b)
     expect(await a.get('lost')).toBe('1')
@@ -161,7 +124,7 @@ describe('a bucket at two sites', () => {
     await b.server.start()
     await eventually(async () => expect(await b.get(key)).toBe('old'))
     for (let i = 0; i < count; i += 1) await b.bucket.put(`meanwhile.${i}`, `${i}`)
-    await b.startAgent({ missing: 'delete' })
+    await b.startAgent()
     await eventually(async () => expect([await a.get(key), await b.get(key)]).toEqual(['new', 'new']))
     await expectEqual(a, b)
     if (count > 0) expect(await a.get('meanwhile.0')).toBe('0')
@@ -185,7 +148,7 @@ describe('a bucket at two sites', () => {
     await b.server.start()
     await eventually(async () => expect(await b.get('hot')).toBe('0'))
     for (let i = 1; i < 9; i += 1) await b.bucket.put('hot', `${i}`)
-    await b.startAgent({ missing: 'delete' })
+    await b.startAgent()
     await eventually(async () => expect(await b.get('new.key')).toBe('1'))
     await expectEqual(a, b)
     expect(await a.get('hot')).toBe('8')
@@ -198,11 +161,11 @@ describe('a bucket at two sites', () => {
     const { streams } = await jetstreamManager(b.connection)
     const { state } = await streams.info('KV_config')
     await streams.delete('KV_config')
-    await b.startAgent({ missing: 'delete' })
+    await b.startAgent()
     // The new revisions soon reach the known ones.
     await Promise.all(Array.from({ length: state.last_seq }, () => b.bucket.put('again', '1')))
     await b.stopAgent()
-    await b.startAgent({ missing: 'delete' })
+    await b.startAgent()
     await a.startAgent()
     await eventually(async () => expect(await b.get('late')).toBe('1'))
     await expectEqual(a, b)
@@ -241,7 +204,6 @@ describe('a bucket at two sites', () => {
     const large = '"'.repeat(room)
     await a.bucket.put('binary', binary)
     await a.bucket.put('large', large)
-    await a.bucket.put('larger', `${large}"`)
     await a.bucket.put('empty', '')
     const stream = a.connection
     await stream.request('$KV.config.odd:é@key', 'raw')
@@ -252,9 +214,6 @@ describe('a bucket at two sites', () => {
       expect(await b.get('large')).toBe(large)
       expect(await b.get('empty')).toBe('')
     })
-    expect(await b.get('larger')).toBeUndefined()
-    await a.bucket.put('larger', 'small')
-    await eventually(async () => expect(await b.get('larger')).toBe('small'))
   })
 })
 
@@ -279,8 +238,10 @@ it('a lost connection is not reported as a missing bucket', async () => {
 })
 
 describe('an agent', () => {
-  it('does not start for a bucket with a running agent', async () => {
-    await expect(startAgent(agentOptions(a.server))).rejects.toMatchObject({ code: 'NATS_KV_AGENT_RUNS' })
+  it('does not start for a bucket with a running agent, if it may not be a standby', async () => {
+    await expect(startAgent(agentOptions(a.server, { standby: false }))).rejects.toMatchObject({
+      code: 'NATS_KV_AGENT_RUNS',
+    })
   })
 
   it('stops if another site has the same name', async () => {
@@ -294,17 +255,19 @@ describe('an agent', () => {
 
   it('stops when another agent has taken over the bucket', async () => {
     await b.stopAgent()
-    const agent = await startAgent(agentOptions(b.server, { limits: { clockBlockTicks: 1 } }))
+    const agent = await startAgent(agentOptions(b.server, { standby: false, limits: { clockBlockTicks: 1 } }))
     await (await new Kvm(b.connection).open('config_clock')).put('clock', '1000000')
     await b.bucket.put('replaced', '1')
     await expect(agent.failed).rejects.toMatchObject({ code: 'NATS_KV_REPLACED' })
     await agent.stop()
+    await b.startAgent({ standby: false })
   })
 
   it('stops when the bucket is recreated, and uses the new one after a restart', async () => {
     await b.bucket.put('before', '1')
     await expectEqual(a, b)
-    await remake(b)
+    await (await jetstreamManager(b.connection)).streams.delete('KV_config')
+    await new Kvm(b.connection).create('config')
     await b.bucket.put('anew', '1')
     await expect(b.agent?.failed).rejects.toMatchObject({ code: 'NATS_KV_BUCKET_REMADE' })
     await b.stopAgent()
@@ -414,10 +377,11 @@ describe('an agent', () => {
   })
 })
 
-it('a value that the server of one site rejects does not block later writes of its key', async () => {
-  const unequal = await startCluster({ settings: { b: 'max_payload: 65536' } })
+it('a value that the bucket of one site rejects does not block later writes of its key', async () => {
+  const unequal = await startCluster()
   try {
     const [large, small] = unequal.sites as [TestSite, TestSite]
+    await (await jetstreamManager(small.connection)).streams.update('KV_config', { max_msg_size: 65_536 })
     await large.bucket.put('page', 'x'.repeat(200_000))
     await eventually(async () => {
       expect(await statusOf(small)).toMatchObject({ ackPending: 0, operations: { refused: 1 } })
@@ -452,7 +416,8 @@ it('an agent without the required permissions reports them and does not start; t
     },
   })
   const { name, url: servers } = leaves[0] as NatsSite
-  const started = (user: string) => startAgent(agentOptions({ name, url: '' }, { connection: { servers, user } }))
+  const started = (user: string) =>
+    startAgent(agentOptions({ name, url: '' }, { connection: { servers, user }, standby: false }))
   try {
     for (const [user, [, , subject]] of denied.entries()) {
       await expect(started(`${user}`)).rejects.toMatchObject({

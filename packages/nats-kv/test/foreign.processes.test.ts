@@ -12,7 +12,6 @@ import { ForeignAgent } from './foreign-agent.ts'
 import { agentOptions, BUCKET, eventually } from './sites.ts'
 
 const OUTAGE_MS = process.env.JOINERY_SOAK === undefined ? 3_000 : 20_000
-const LINK_MS_MAX = 10_000
 
 type Kind = 'ours' | 'foreign'
 
@@ -87,25 +86,6 @@ async function start(test: TestContext, kinds: readonly Kind[], domains: boolean
   return { servers, sites, at: (i) => sites[i] as MixedSite, equal }
 }
 
-/**
- * Starts the hub, and waits until every leaf forwards operations to it. If leaves connect at the same moment, NATS 2.9
- * can miss a subscription until they reconnect, and the other implementation has no other route.
- * See https://github.com/nats-io/nats-server/pull/4464.
- */
-async function startHub(servers: NatsSites, attempts = 3): Promise<void> {
-  await servers.hub.start()
-  try {
-    await eventually(async () => {
-      for (const { monitor } of servers.leaves)
-        expect(await (await fetch(`${monitor}/leafz?subs=1`)).text()).toContain('"rep.kv.ops"')
-    }, LINK_MS_MAX)
-  } catch (error) {
-    if (attempts === 1) throw error
-    await servers.hub.stop()
-    await startHub(servers, attempts - 1)
-  }
-}
-
 describe.each([
   ['with domains', true],
   ['without domains', false],
@@ -140,7 +120,7 @@ describe.each([
     await Promise.all(sites.map(({ bucket, server }) => bucket.put(`cut.off.${server.name}`, '1')))
     await at(0).bucket.delete('color')
     await pace(OUTAGE_MS)
-    await startHub(servers)
+    await servers.hub.start()
     await equal({ 'cut.off.a': '1', 'cut.off.b': '1', color: undefined })
   })
 })
@@ -166,7 +146,7 @@ it('a site can switch between both implementations during writes, without losing
     // The later write, which the new agent must not override by assigning a new stamp to the earlier one.
     await at(1).bucket.put('answered', `answer ${i}`)
     await at(0).serve(kind)
-    await startHub(servers)
+    await servers.hub.start()
     await eventually(async () => expect((await at(0).bucket.get('answered'))?.string()).toBe(`answer ${i}`))
   }
   isWriting = false

@@ -1,13 +1,13 @@
 /** Purges of keys in buckets that keep several revisions. */
 import { jetstreamManager } from '@nats-io/jetstream'
-import { afterAll, expect, it } from 'vitest'
+import { headers } from '@nats-io/transport-node'
+import { afterAll, expect, it, vi } from 'vitest'
+import { patienceMs } from '../../../scripts/vitest/patience.ts'
+import { LogEraser } from '../src/nats/log-eraser.ts'
 import { eventually, expectEqual, startCluster, type TestSite } from './sites.ts'
 
 const cluster = await startCluster()
 const [a, b] = cluster.sites as [TestSite, TestSite]
-for (const { connection } of [a, b]) {
-  await (await jetstreamManager(connection)).streams.update('KV_config', { max_msgs_per_subject: 5 })
-}
 
 afterAll(() => cluster.close())
 
@@ -60,6 +60,60 @@ it('a purge that loses to a concurrent write erases what precedes that write', a
   await b.startAgent()
   await expectHistory(b, 'raced', ['later'])
   await expectHistory(a, 'raced', ['PURGE', 'later'])
+})
+
+/** The bodies of all messages in the operation stream of a site. */
+async function logOf({ connection }: TestSite): Promise<string> {
+  const { streams } = await jetstreamManager(connection)
+  const { state } = await streams.info('REPKVOPS')
+  const reads = Array.from({ length: state.last_seq }, (_, i) => streams.getMessage('REPKVOPS', { seq: i + 1 }))
+  return (await Promise.all(reads)).map((message) => message?.string()).join('\n')
+}
+
+async function expectErased(text: string): Promise<void> {
+  for (const site of [a, b]) await eventually(async () => expect(await logOf(site)).not.toContain(text))
+}
+
+it('a purge erases earlier values from the operation streams, and keeps all other operations', async () => {
+  await a.bucket.put('logged', 'confidential 1')
+  await expectHistory(b, 'logged', ['confidential 1'])
+  await b.bucket.put('logged', 'confidential 2')
+  await b.bucket.put('neighbour', 'unrelated')
+  await expectHistory(a, 'logged', ['confidential 1', 'confidential 2'])
+  await a.bucket.purge('logged')
+  await a.bucket.put('logged', 'public')
+  await expectHistory(b, 'logged', ['PURGE', 'public'])
+  await expectErased('confidential')
+  for (const site of [a, b]) expect(await logOf(site)).toMatch(/unrelated.*public/s)
+})
+
+it('a purged value that arrives late is erased from the operation streams', async () => {
+  const operation = { op: 'put', bucket: 'config', key: 'logged', value: 'confidential 3', ts: 1, node_id: 'c' }
+  await a.connection.request('rep.kv.ops', JSON.stringify(operation))
+  await share('after.late')
+  await expectErased('confidential')
+})
+
+it('the rest of a batch with a purged value is kept, and an agent that stops erases after its next start', async () => {
+  const item = { op: 'put', bucket: 'config', ts: 1, node_id: 'c', revision: 1 }
+  const batch = [
+    { ...item, key: 'batched', value: 'confidential 4' },
+    { ...item, key: 'companion', value: 'bystander' },
+  ]
+  const format = headers()
+  format.set('Joinery-Format', '2')
+  await a.connection.request('rep.kv.ops', JSON.stringify(batch), { headers: format, timeout: patienceMs })
+  await expectHistory(b, 'batched', ['confidential 4'])
+  await a.stopAgent()
+  const stalled = vi.spyOn(LogEraser.prototype, 'erase').mockReturnValue(new Promise(() => {}))
+  await a.startAgent()
+  await a.bucket.purge('batched')
+  await eventually(async () => expect(stalled.mock.calls.filter(([{ key }]) => key === 'batched')).toHaveLength(2))
+  for (const site of [a, b]) await site.stopAgent()
+  stalled.mockRestore()
+  for (const site of [a, b]) await site.startAgent()
+  await expectErased('confidential')
+  for (const site of [a, b]) await eventually(async () => expect(await logOf(site)).toContain('bystander'))
 })
 
 it('a purge arrives as a deletion in a bucket that permits no purges', async () => {

@@ -23,7 +23,6 @@ export function agentOptions(
     operations: { name: 'REPKVOPS', subject: 'rep.kv.ops', durable: `syncd-site-${name}` },
     peerDomains: [],
     reconcile: { onStart: true, onReconnect: true, everyMs: 300_000 },
-    missing: 'restore',
     fetchBatch: 256,
     fetchWaitMs: 5_000,
     logger: pino({ level: process.env.JOINERY_LOG ?? 'silent' }, pino.destination(2)),

@@ -11,7 +11,7 @@ await a.stopAgent()
 afterAll(() => cluster.close())
 
 async function standby(changes: Partial<AgentOptions> = {}): Promise<Agent> {
-  const agent = await startAgent(agentOptions(a.server, { standby: true, limits: { leaseMs: 1_000 }, ...changes }))
+  const agent = await startAgent(agentOptions(a.server, { limits: { leaseMs: 1_000 }, ...changes }))
   onTestFinished(() => agent.stop())
   return agent
 }
@@ -46,14 +46,12 @@ it('an agent that was cut off writes nothing after a takeover, and becomes the s
   await expectReplication('before')
   const second = await standby()
   const times = new Set<number>()
-  for (const subject of ['rep.kv.ops', 'rep.kv.ops.site.a']) {
-    a.connection.subscribe(subject, {
-      callback: (_, message) => {
-        const { key, ts } = message.json<{ key: string; ts: number }>()
-        if (key === 'once') times.add(ts)
-      },
-    })
-  }
+  a.connection.subscribe('rep.kv.ops', {
+    callback: (_, message) => {
+      const { key, ts } = message.json<{ key: string; ts: number }>()
+      if (key === 'once') times.add(ts)
+    },
+  })
   link.hold()
   await a.bucket.put('once', '1')
   await eventually(async () => expect(await b.get('once')).toBe('1'))

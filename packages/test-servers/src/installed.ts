@@ -127,7 +127,13 @@ export function missingPrograms(stage: Stage): string[] {
 }
 
 export function installationAdvice(programs: readonly string[]): string {
-  const origins = { debian: 'Debian', unpacked: 'Debian', unstable: 'Debian unstable', conda: 'conda-forge', npm: 'npm' }
+  const origins = {
+    debian: 'Debian',
+    unpacked: 'Debian',
+    unstable: 'Debian unstable',
+    conda: 'conda-forge',
+    npm: 'npm',
+  }
   const rows = programs.map((program) => {
     const { source, brew, minimum } = requirements[program]!
     const homebrew = brew === undefined ? '' : `; Homebrew: ${brew}`

@@ -41,6 +41,7 @@ export class KeyTable {
   /** The sum of the key digests in each range, as two 32-bit halves. */
   readonly #sums = new Uint32Array(2 * RANGES)
   #live = 0
+  #stored = 0
 
   /** The number of keys, including deleted ones. */
   get size(): number {
@@ -50,6 +51,11 @@ export class KeyTable {
   /** The number of keys that have a value. */
   get live(): number {
     return this.#live
+  }
+
+  /** The number of keys that have an entry in the bucket, including deletions. */
+  get stored(): number {
+    return this.#stored
   }
 
   get(key: string): Known | undefined {
@@ -80,7 +86,7 @@ export class KeyTable {
     this.#count(key, row, 1)
   }
 
-  keys(): IterableIterator<string> {
+  keys(): MapIterator<string> {
     return this.#rows.keys()
   }
 
@@ -117,6 +123,7 @@ export class KeyTable {
     this.#sums[range] = (this.#sums[range] as number) + sign * (this.#digests[2 * row] as number)
     this.#sums[range + 1] = (this.#sums[range + 1] as number) + sign * (this.#digests[2 * row + 1] as number)
     if (((this.#marks[row] as number) & 1) === 0) this.#live += sign
+    if (this.#revisions[row] !== 0) this.#stored += sign
   }
 
   #numberOf(node: string): number {

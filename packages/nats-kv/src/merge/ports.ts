@@ -63,5 +63,5 @@ export interface Meta {
 /** Stores Lamport timestamps outside the bucket, because entries written by users do not carry one. */
 export interface MetaStore {
   /** Stores a key's state after a short delay, superseding any pending state for the same key. */
-  set(key: string, meta: Meta): void
+  set(key: string, meta: Meta | undefined): void
 }

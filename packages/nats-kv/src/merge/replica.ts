@@ -68,8 +68,7 @@ export class Replica {
   /** Restores the stored state of a key, before its entry is read. */
   remember(key: string, { revision, stamp, deleted }: Meta): void {
     this.#options.clock.observe(stamp.ts)
-    const digest = deleted ? this.#options.digest({ key, value: undefined }, stamp) : UNKNOWN
-    this.table.set(key, { revision, stamp, deleted, digest })
+    this.table.set(key, { revision, stamp, deleted, digest: UNKNOWN })
   }
 
   /**
@@ -93,22 +92,23 @@ export class Replica {
   }
 
   /**
-   * Call after all existing entries have been read. Returns false if the bucket lost entries other than by a purge.
+   * Call after all existing entries have been read. Returns the arguments with which to `check` the missing values.
    *
    * @param last the bucket's last revision at startup
    */
-  resumed(last: number): boolean {
-    const isBehind = this.#past !== undefined && this.#past.revision > last
+  resumed(last: number): { readonly missing: readonly string[]; readonly intact: number } {
+    const isWhole = !this.#hasLostEntries && (this.#past?.revision ?? 0) <= last
     this.#past = undefined
-    if (!isBehind) return !this.#hasLostEntries
-    // Clear the revisions of tombstones that the bucket lost, so a new entry with a reused revision cannot match them.
+    const missing: string[] = []
     for (const key of this.table.keys()) {
-      const known = this.table.get(key) as Known
-      if (!known.deleted || (known.revision > 0 && known.revision <= last)) continue
-      this.table.set(key, { ...known, revision: 0 })
-      this.#options.metas.set(key, { stamp: known.stamp, deleted: true, revision: 0 })
+      const { stamp, deleted, digest } = this.table.get(key) as Known
+      if (!isEqual(digest, UNKNOWN)) continue
+      if (!deleted) missing.push(key)
+      else if (isWhole) this.#know({ key, value: undefined, revision: 0 }, stamp)
+      // Clear the stored revision too, so that a new entry which reuses it cannot match the tombstone.
+      else this.#learn({ key, value: undefined, revision: 0 }, stamp)
     }
-    return false
+    return { missing, intact: isWhole ? this.#lastOld : 0 }
   }
 
   /**
@@ -127,23 +127,26 @@ export class Replica {
   }
 
   /**
-   * Returns the keys that had a value when the replica stopped but have no entry now, because they were purged or lost
-   * with the bucket's latest writes. Call after all existing entries have been read.
+   * Looks up a key. If its value has vanished, it was removed on purpose or lost with the bucket's latest writes.
+   *
+   * @param intact the revision below which the bucket has lost nothing, so that a vanished value counts as deleted
    */
-  missing(): { readonly purged: readonly string[]; readonly lost: readonly string[] } {
-    const [purged, lost]: [string[], string[]] = [[], []]
-    for (const key of this.table.keys()) {
-      const known = this.table.get(key) as Known
-      if (known.deleted || !isEqual(known.digest, UNKNOWN)) continue
-      if (known.revision < this.#lastOld) purged.push(key)
-      else lost.push(key)
-    }
-    return { purged, lost }
-  }
-
-  /** Resets a key to the lowest stamp, so that any other site can restore it. */
-  forget(key: string): void {
-    this.table.set(key, { revision: 0, stamp: { ts: 0, node: '' }, deleted: true, digest: UNKNOWN })
+  check(key: string, intact: number): Promise<void> {
+    return this.#mutex.run(key, async () => {
+      const last = await this.#lookUp(key)
+      const known = this.table.get(key)
+      if (last !== undefined || known === undefined) return
+      if (known.deleted) this.table.set(key, { ...known, revision: 0 })
+      else if (known.revision > 0 && known.revision < intact) {
+        // Like a user's deletion, this entry has no stamp, so it is published even after a crash.
+        await this.#options.bucket.write({ key, value: undefined, stamp: undefined }, 0)
+        await this.#lookUp(key)
+      } else {
+        // With the lowest stamp, any other site can restore the value.
+        this.table.set(key, { revision: 0, stamp: { ts: 0, node: '' }, deleted: true, digest: UNKNOWN })
+        this.#options.metas.set(key, undefined)
+      }
+    })
   }
 
   /** Processes a bucket entry. User writes are stamped and published. */
@@ -224,14 +227,15 @@ export class Replica {
 
   async #takeOperation(operation: Operation): Promise<Outcome> {
     const { key, value, purges, stamp } = operation
-    for (;;) {
+    for (let isAbsent = false; ;) {
       const known = this.table.get(key)
       const order = known === undefined ? 1 : compareStamps(stamp, known.stamp)
       if (known !== undefined && order <= 0) return await this.#keep(operation, known, order)
       await this.#options.clock.secure(stamp.ts)
-      const revision = await this.#options.bucket.write({ key, value, purges, stamp }, known?.revision ?? 0)
+      const expected: number = isAbsent ? 0 : (known?.revision ?? 0)
+      const revision = await this.#options.bucket.write({ key, value, purges, stamp }, expected)
       if (revision === undefined) {
-        await this.#lookUp(key)
+        isAbsent = (await this.#lookUp(key)) === undefined
         continue
       }
       this.#learn({ key, value, revision }, stamp)
@@ -273,10 +277,9 @@ export class Replica {
   /** Reads the current entry of a key from the bucket. */
   async #lookUp(key: string): Promise<BucketEntry | undefined> {
     const last = await this.#options.bucket.last(key)
-    const known = this.table.get(key)
-    // The known entry was purged.
-    if (known !== undefined && (last?.revision ?? 0) < known.revision) this.table.set(key, { ...known, revision: 0 })
-    if (last !== undefined) await this.#takeEntry(last, 'last')
+    if (last === undefined) return undefined
+    if (this.#past === undefined && last.revision < (this.table.revisionOf(key) ?? 0)) this.#revert(last)
+    else await this.#takeEntry(last, 'last')
     return last
   }
 
@@ -298,7 +301,7 @@ export class Replica {
 /** The digest of a key whose value is not known: its entry has not been read, or was purged. */
 const UNKNOWN: Digest = [0, 0]
 
-/** Whether an entry was removed without leaving a marker, as by a purge of the stream. That is not replicated. */
+/** Whether an entry was removed without leaving a marker, as by a purge of the stream. `check` deals with that. */
 function hasVanished(entry: BucketEntry | undefined, known: Known): boolean {
   return entry === undefined && (!known.deleted || isEqual(known.digest, UNKNOWN))
 }

@@ -22,6 +22,9 @@ export class BucketReader {
   readonly #site: Site
   readonly #options: BucketReaderOptions
   readonly #follower: Follower
+  /** The revision that should arrive next, and the first one that did not arrive. */
+  #next = 1
+  #gap: number | undefined
 
   constructor(site: Site, options: BucketReaderOptions) {
     const { stream: client, manager, bucket, connection, limits } = site
@@ -51,10 +54,31 @@ export class BucketReader {
     await this.#follower.stop()
   }
 
+  /** Whether the server had no further entries when it sent the last one. */
+  get isCaughtUp(): boolean {
+    return this.#follower.pending === 0
+  }
+
+  /**
+   * Returns the first revision up to `due` that has not arrived since the last call; the caller takes care of all later
+   * ones. Usually such entries were overwritten before they were sent.
+   */
+  takeGap(due: number): number | undefined {
+    const gap = this.#gap ?? this.#next
+    if (gap > due) return undefined
+    this.#gap = undefined
+    this.#next = Math.max(this.#next, due + 1)
+    return gap
+  }
+
   async #read(caughtUp: () => void): Promise<void> {
     const gate = new Gate(this.#site.limits.entriesConcurrentMax)
     let first: Promise<void>[] | undefined = []
     for await (const message of this.#follower.read()) {
+      if (message !== undefined && message.seq >= this.#next) {
+        if (first === undefined && message.seq > this.#next) this.#gap ??= this.#next
+        this.#next = message.seq + 1
+      }
       if (message !== undefined && (first !== undefined || !this.#isKnown(message))) {
         const leave = await gate.enter(message.data.length)
         const done = this.#take(message, first === undefined ? 'next' : 'last').finally(leave)

@@ -27,12 +27,16 @@ const RETRY_MS = 250
 /** A consumer that sends neither messages nor heartbeats for this many checks is replaced. */
 const SILENT_CHECKS_MAX = 5
 const CHECK_MS = 1_000
+/** The server deletes a consumer that has not been used for this long. */
+const UNUSED_MS = 10_000
 
 export interface FollowerOptions {
   readonly client: JetStreamClient
   readonly manager: JetStreamManager
   readonly stream: string
-  readonly subject: string
+  readonly subject: string | string[]
+  /** Whether to leave out the bodies of messages. */
+  readonly headersOnly?: boolean
   /** The first sequence number to read. By default, reading starts with the last message of each subject. */
   readonly from?: number | undefined
   readonly readAhead: ReadAhead
@@ -41,6 +45,8 @@ export interface FollowerOptions {
 }
 
 export class Follower {
+  /** The number of messages that the server still had to send after the last one. */
+  pending = 0
   readonly #options: FollowerOptions
   #messages: ConsumerMessages | undefined
   #isStopped = false
@@ -68,6 +74,7 @@ export class Follower {
       const consumer = await this.#begin()
       if (consumer === undefined) return
       const { name, num_pending: pending } = await consumer.info(true)
+      this.pending = pending
       if (pending === 0) {
         this.#isLive = true
         yield undefined
@@ -75,7 +82,8 @@ export class Follower {
       for await (const message of this.#arriving(consumer)) {
         // The NATS client has recreated the consumer, which may redeliver superseded messages.
         if (message.info.consumer !== name) break
-        if (message.info.pending === 0) this.#isLive = true
+        this.pending = message.info.pending
+        if (this.pending === 0) this.#isLive = true
         const isNew = message.seq >= this.#next
         if (isNew) this.#next = message.seq + 1
         if (isNew || this.#isLive) yield isNew ? message : undefined
@@ -109,13 +117,14 @@ export class Follower {
 
   /** Creates a consumer, retrying on temporary errors. Returns undefined after `stop`. */
   async #begin(): Promise<Consumer | undefined> {
-    const { client, manager, stream, subject, readAhead, health } = this.#options
+    const { client, manager, stream, subject, headersOnly = false, readAhead, health } = this.#options
     while (!this.#isStopped) {
       try {
         const info = await manager.streams.info(stream)
         this.#check(identityOf(info))
         this.#messagesMax = readAhead(this.#isCareful ? undefined : info.state)
-        const consumer = await client.consumers.get(stream, { filter_subjects: subject, ...this.#start() })
+        const options = { filter_subjects: subject, headers_only: headersOnly, inactive_threshold: UNUSED_MS }
+        const consumer = await client.consumers.get(stream, { ...options, ...this.#start() })
         health?.succeeded(this)
         return consumer
       } catch (error) {
@@ -142,7 +151,7 @@ export class Follower {
       if (isIdle) silentChecks = 0
       const isGap = isIdle && status.lastConsumerSequence > messages.getReceived()
       // If the consumer goes idle before catching up, the remaining messages were overwritten and will never be sent.
-      const isOver = isIdle && !isGap && !this.#isLive
+      const isOver = isIdle && !isGap && this.pending > 0
       if (isOver) this.#isLive = true
       if (isGap || status.type === 'reset') this.#isCareful = true
       if (isGap || isOver || status.type === 'reset') void messages.close()

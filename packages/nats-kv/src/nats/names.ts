@@ -16,6 +16,8 @@ export const PURGE = 'Joinery-Purge'
 export const FORMAT = 'Joinery-Format'
 /** The standard NATS header that marks an entry as a deletion. */
 export const KV_OPERATION = 'KV-Operation'
+/** The standard NATS header of the entry that a server writes in place of an expired or removed key. */
+export const MARKER_REASON = 'Nats-Marker-Reason'
 /** The standard NATS header that makes an entry erase earlier ones. */
 export const ROLLUP = 'Nats-Rollup'
 

@@ -14,9 +14,9 @@ import type { Bucket, BucketEntry } from '../merge/ports.ts'
 import { readAhead } from './consume-limits.ts'
 import { EncodedHeaders } from './encoded-headers.ts'
 import { Gate } from './gate.ts'
-import { KV_OPERATION, keyOf, ROLLUP, STAMP, streamOf, subjectOf } from './names.ts'
+import { KV_OPERATION, keyOf, MARKER_REASON, ROLLUP, STAMP, streamOf, subjectOf } from './names.ts'
 import { isForbidden } from './nats-errors.ts'
-import { TOO_LARGE } from './publisher.ts'
+import { type Outgoing, type Stored, TOO_LARGE } from './publisher.ts'
 import type { Site } from './site.ts'
 import { formatStamp, parseStamp } from './stamp-text.ts'
 
@@ -28,6 +28,7 @@ export class NatsBucket implements Bucket {
   readonly #site: Site
   /** Limits concurrent reads: each response may be as large as the server allows. */
   readonly #reads: Gate
+  readonly #resizes = new Gate(1)
 
   constructor(site: Site) {
     const { connection, limits } = site
@@ -38,14 +39,14 @@ export class NatsBucket implements Bucket {
   }
 
   async write(entry: Omit<BucketEntry, 'revision'>, expected: number): Promise<number | undefined> {
-    const { publisher, bucket, retry } = this.#site
+    const { bucket, retry } = this.#site
     const { key, value } = entry
     const message = { subject: subjectOf(bucket, key), payload: value, headers: entryHeaders(entry, expected) }
     try {
       // If the response is lost, the retry fails the revision check, and the replica then finds its own entry.
       const { seq } = await retry(
         'write an entry',
-        () => publisher.publish(message),
+        () => this.#publish(message),
         () => true,
       )
       return seq
@@ -65,15 +66,28 @@ export class NatsBucket implements Bucket {
     }
   }
 
-  /** Deletes a key without a stamp, as a user would. */
-  async remove(key: string): Promise<void> {
-    const { publisher, bucket, retry } = this.#site
-    const message = {
-      subject: subjectOf(bucket, key),
-      payload: undefined,
-      headers: entryHeaders({ stamp: undefined, value: undefined }),
+  /** A bucket's limit counts headers too, so it is raised for a value that fits only without those of the agent. */
+  async #publish(message: Outgoing & { readonly headers: EncodedHeaders }): Promise<Stored> {
+    const { publisher, manager, bucket } = this.#site
+    try {
+      return await publisher.publish(message)
+    } catch (error) {
+      if (!(error instanceof JetStreamApiError) || error.code !== TOO_LARGE) throw error
+      const leave = await this.#resizes.enter()
+      const resize = (bytes: number) => manager.streams.update(streamOf(bucket), { max_msg_size: bytes })
+      try {
+        const { max_msg_size: limit } = (await manager.streams.info(streamOf(bucket))).config
+        if ((message.payload?.length ?? 0) > limit) throw error
+        try {
+          await resize(limit + message.headers.encode().length)
+          return await publisher.publish(message)
+        } finally {
+          await this.#site.retry('restore the limit of the bucket', () => resize(limit))
+        }
+      } finally {
+        leave()
+      }
     }
-    await retry('delete a key', () => publisher.publish(message))
   }
 
   last(key: string): Promise<BucketEntry | undefined> {
@@ -108,7 +122,7 @@ export class NatsBucket implements Bucket {
     const leave = await this.#reads.enter()
     const read = retry('read an entry', () => manager.streams.getMessage(streamOf(bucket), query))
     const message = await read.finally(leave)
-    return message === null ? undefined : entryOf(bucket, message, message.header, undefined)
+    return message === null ? undefined : entryOf(bucket, message, message.header, message.time.getTime())
   }
 }
 
@@ -122,14 +136,13 @@ export function entryOf(
   bucket: string,
   { subject, seq, data }: Pick<StoredMsg | JsMsg, 'subject' | 'seq' | 'data'>,
   header: MsgHdrs | undefined,
-  writtenMs: number | undefined,
+  writtenMs: number,
 ): BucketEntry {
   const stamp = header?.get(STAMP)
   return {
     key: keyOf(bucket, subject),
     revision: seq,
-    // NATS sets this header on deletions and purges.
-    value: header?.get(KV_OPERATION) ? undefined : data,
+    value: header?.get(KV_OPERATION) || header?.get(MARKER_REASON) ? undefined : data,
     purges: header?.get(ROLLUP) === 'sub',
     stamp: stamp ? parseStamp(stamp) : undefined,
     writtenMs,
@@ -138,8 +151,8 @@ export function entryOf(
 
 function entryHeaders(
   { stamp, value, purges }: Pick<BucketEntry, 'stamp' | 'value' | 'purges'>,
-  expected?: number,
-): MsgHdrs {
+  expected: number,
+): EncodedHeaders {
   const removal = purges ? 'PURGE' : 'DEL'
   return new EncodedHeaders({
     [STAMP]: stamp && formatStamp(stamp),

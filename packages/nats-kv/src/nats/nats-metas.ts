@@ -27,11 +27,6 @@ export class NatsMetas implements MetaStore {
     this.#next ??= this.#soon()
   }
 
-  /** Removes the stamp of a key. */
-  forget(key: string): void {
-    this.set(key, undefined)
-  }
-
   /** Resolves once all pending stamps are stored. */
   stored(): Promise<void> {
     return this.#next ?? this.#current

@@ -1,7 +1,4 @@
-/**
- * Publishes this site's writes to the local operation stream, from which other sites fetch them. Servers before 2.10
- * require a per-site subject for this, so third-party programs need a second message on the common subject.
- */
+/** Publishes this site's writes to the local operation stream, from which other sites fetch them. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { createInbox } from '@nats-io/transport-node'
 import type { Operation, OperationLog } from '../merge/ports.ts'
@@ -23,21 +20,6 @@ const KEY_SHOWN = 100
 /** How long to wait for acknowledgements from other sites. */
 const ACK_MS = 1_000
 
-export interface LogSubjects {
-  /** The subject from which other Joinery agents fetch this site's operations. */
-  readonly own: string
-  /** The subject shared by Joinery agents and third-party programs. */
-  readonly all: string
-}
-
-/** Describes who receives messages on the NATS subject that all sites share. */
-export interface Reach {
-  /** Whether any other site receives messages on that subject. */
-  readonly others: boolean
-  /** Whether any site runs a third-party program instead of a Joinery agent. */
-  readonly foreign: boolean
-}
-
 interface BatchItem {
   readonly operation: Operation
   readonly revision: number
@@ -46,20 +28,20 @@ interface BatchItem {
 
 export class NatsOperationLog implements OperationLog {
   readonly #site: Site
-  readonly #subjects: LogSubjects
+  readonly #subject: string
   /** The number of writes that were not published because the value is too large or the key is unsupported. */
   notPublished = 0
   #published = 0
-  /** Assumes that third-party programs exist until discovery shows otherwise. */
-  reach: Reach = { others: false, foreign: true }
+  /** Whether a site runs a third-party program instead of an agent. Assumed until discovery shows otherwise. */
+  hasForeignSites = true
   /** Whether this agent and those of all other sites have asked for batches. */
   areBatchesAgreed = false
   readonly #batcher: Batcher<BatchItem>
   readonly #batchBytesMax: number
 
-  constructor(site: Site, subjects: LogSubjects) {
+  constructor(site: Site, subject: string) {
     this.#site = site
-    this.#subjects = subjects
+    this.#subject = subject
     this.#batchBytesMax = Math.min(site.limits.batchBytesMax, this.#bytesMax())
     this.#batcher = new Batcher({
       itemsMax: BATCH_OPERATIONS_MAX,
@@ -69,7 +51,7 @@ export class NatsOperationLog implements OperationLog {
   }
 
   get isBatching(): boolean {
-    return this.areBatchesAgreed && !this.reach.foreign
+    return this.areBatchesAgreed && !this.hasForeignSites
   }
 
   /**
@@ -88,32 +70,22 @@ export class NatsOperationLog implements OperationLog {
   }
 
   async #publishBatch(items: readonly BatchItem[]): Promise<void> {
-    if (items.length > 1 && this.isBatching)
-      await this.#send(this.#subjects.own, encodeBatch(items.map(({ text }) => text)))
+    if (items.length > 1 && this.isBatching) await this.#send(encodeBatch(items.map(({ text }) => text)))
     else await Promise.all(items.map(({ operation, revision }) => this.#publishSingle(operation, revision)))
   }
 
   async #publishSingle(operation: Operation, revision: number): Promise<void> {
-    const { own, all } = this.#subjects
-    const message = this.#encodeOrLog(operation, revision)
-    if (message === undefined) return
-    if (own !== all && this.reach.foreign) await Promise.all([this.#send(own, message), this.#send(all, message)])
-    else await this.#send(own, message)
+    const message = this.#encode(operation, revision)
+    if (message !== undefined) return await this.#send(message)
+    const { key, value } = operation
+    this.notPublished += 1
+    this.#site.logger.error(
+      { key: key.slice(0, KEY_SHOWN), bytes: value?.length, bytesMax: this.#bytesMax() },
+      'a write was not replicated: the value is too large, or the key is unsupported',
+    )
   }
 
-  /** Publishes on the common subject only. */
-  async publishToAll(operation: Operation, revision: number): Promise<void> {
-    const message = this.#encodeOrLog(operation, revision)
-    if (message !== undefined) await this.#send(this.#subjects.all, message)
-  }
-
-  /** Publishes on the subject of this site only. */
-  async publishToOwn(operation: Operation, revision: number): Promise<void> {
-    const message = this.#encodeOrLog(operation, revision)
-    if (message !== undefined) await this.#send(this.#subjects.own, message)
-  }
-
-  /** Publishes on the common subject and counts the acknowledging streams per domain ('' for no domain). */
+  /** Publishes an operation and counts the acknowledging streams per domain ('' for no domain). */
   async countReceivers(operation: Operation, revision: number): Promise<ReadonlyMap<string, number>> {
     const { connection } = this.#site
     const answers = new Map<string, number>()
@@ -124,7 +96,7 @@ export class NatsOperationLog implements OperationLog {
       const { domain = '', error } = answer.headers?.code ? { error: answer.headers.code } : answer.json<Answer>()
       if (error === undefined) answers.set(domain, (answers.get(domain) ?? 0) + 1)
     })
-    connection.publish(this.#subjects.all, message.payload, {
+    connection.publish(this.#subject, message.payload, {
       headers: new EncodedHeaders(message.headers),
       reply: inbox,
     })
@@ -133,7 +105,7 @@ export class NatsOperationLog implements OperationLog {
     return answers
   }
 
-  /** The number of messages published on the common subject, and the number acknowledged by each domain. */
+  /** The number of messages published, and the number acknowledged by each domain. */
   get counts(): { readonly published: number; readonly acknowledged: ReadonlyMap<string, number> } {
     return { published: this.#published, acknowledged: this.#site.publisher.acknowledged }
   }
@@ -148,30 +120,22 @@ export class NatsOperationLog implements OperationLog {
     return !isTooLarge && isReplicable(key, limits) ? message : undefined
   }
 
-  #encodeOrLog(operation: Operation, revision: number): OperationMessage | undefined {
-    const message = this.#encode(operation, revision)
-    if (message !== undefined) return message
-    const { key, value } = operation
-    this.notPublished += 1
-    this.#site.logger.error(
-      { key: key.slice(0, KEY_SHOWN), bytes: value?.length, bytesMax: this.#bytesMax() },
-      'a write was not replicated: the value is too large, or the key is unsupported',
-    )
-    return undefined
-  }
-
   /** The size of the largest value that fits into a message. */
   #bytesMax(): number {
     const { connection, limits } = this.#site
     return (connection.info?.max_payload ?? 0) - limits.envelopeBytes
   }
 
-  async #send(subject: string, message: OperationMessage): Promise<void> {
+  async #send(message: OperationMessage): Promise<void> {
     const { publisher, retry } = this.#site
-    const isCounted = subject === this.#subjects.all
-    const out = { subject, payload: message.payload, headers: new EncodedHeaders(message.headers), isCounted }
+    const out = {
+      subject: this.#subject,
+      payload: message.payload,
+      headers: new EncodedHeaders(message.headers),
+      isCounted: true,
+    }
     await retry('publish an operation', () => {
-      if (isCounted) this.#published += 1
+      this.#published += 1
       return publisher.publish(out)
     })
   }

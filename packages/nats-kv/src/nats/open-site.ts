@@ -1,7 +1,7 @@
 /** Connects to the NATS server of a site and creates the buckets that an agent needs. */
-import { jetstream, jetstreamManager, StorageType, type StreamInfo } from '@nats-io/jetstream'
+import { DiscardPolicy, jetstream, jetstreamManager, StorageType, type StreamInfo } from '@nats-io/jetstream'
 import { Kvm } from '@nats-io/kv'
-import { connect, type NatsConnection, type NodeConnectionOptions } from '@nats-io/transport-node'
+import { connect, type NodeConnectionOptions } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
 import { ensureStream } from './durability.ts'
 import { Health } from './health.ts'
@@ -15,8 +15,7 @@ import type { Durability, Site } from './site.ts'
 
 /** The number of revisions per key that a newly created bucket keeps. */
 const HISTORY = 5
-/** The history size on servers before 2.10, where deleting old revisions makes writes up to 100 times slower. */
-const HISTORY_OLD = 1
+const VERSION_MIN = '2.11'
 
 /** Reconnect quickly and indefinitely. */
 const reconnecting = {
@@ -45,13 +44,21 @@ export async function openSite({ connection: options, ...given }: OpenSiteOption
   }
 
   async function setUp(): Promise<Site> {
+    const { version = '', max_payload: payloadMax = 0 } = connection.info ?? {}
+    if (version.localeCompare(VERSION_MIN, 'en', { numeric: true }) < 0) {
+      throw new NatsKvError('NATS_KV_SERVER_OLD', `the agent needs NATS ${VERSION_MIN} or later, not ${version}`)
+    }
     const manager = await jetstreamManager(connection)
     const { domain } = await manager.getAccountInfo()
     const kvm = new Kvm(connection)
-    const { streamInfo } = await (
-      await kvm.create(bucket, { history: isRecent(connection) ? HISTORY : HISTORY_OLD })
-    ).status()
+    const maxValueSize = payloadMax - given.limits.envelopeBytes
+    const { streamInfo } = await (await kvm.create(bucket, { history: HISTORY, maxValueSize })).status()
     checkBucket(bucket, streamInfo)
+    const { max_msg_size: limit } = streamInfo.config
+    if (limit <= 0 || limit > maxValueSize) {
+      await manager.streams.update(streamOf(bucket), { max_msg_size: maxValueSize })
+      logger.info({ bucket, maxValueSize }, 'the bucket now refuses values that are too large to replicate')
+    }
     const durability = { num_replicas: streamInfo.config.num_replicas, storage: streamInfo.config.storage }
     const ensureBucket = (name: string, wanted: Durability): Promise<void> =>
       ensureStream({ manager, logger, durability: wanted }, streamOf(name), ({ num_replicas: replicas, storage }) =>
@@ -87,16 +94,12 @@ export function unreachable(cause: unknown): NatsKvError {
   return new NatsKvError('NATS_KV_UNREACHABLE', `NATS is unavailable: ${why}`, { cause })
 }
 
-/** Returns whether the server is 2.10 or later, and so supports subject transforms on stream sources. */
-export function isRecent({ info }: NatsConnection): boolean {
-  const [major = 0, minor = 0] = (info?.version ?? '').split('.').map(Number)
-  return major > 2 || (major === 2 && minor >= 10)
-}
-
-function checkBucket(bucket: string, { config }: StreamInfo): void {
-  // Also reject per-entry TTLs (`allow_msg_ttl`), which newer servers support.
-  if (config.max_age > 0 || config.allow_msg_ttl) {
-    throw new NatsKvError('NATS_KV_BUCKET_EXPIRES', `the bucket ${bucket} has TTLs enabled, which is not supported`)
+/** Throws if the bucket's settings rule out replication. */
+export function checkBucket(bucket: string, { config }: StreamInfo): void {
+  const evicts = config.discard === DiscardPolicy.Old && (config.max_msgs > 0 || config.max_bytes > 0)
+  if (config.max_age > 0 || config.allow_msg_ttl || evicts) {
+    const setting = evicts ? 'a limit that discards old entries' : 'TTLs enabled'
+    throw new NatsKvError('NATS_KV_BUCKET_EXPIRES', `the bucket ${bucket} has ${setting}, which is not supported`)
   }
   if (config.mirror !== undefined || (config.sources ?? []).length > 0) {
     throw new NatsKvError('NATS_KV_BUCKET_COPIED', `the bucket ${bucket} must not mirror or source another stream`)

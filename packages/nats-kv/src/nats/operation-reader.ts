@@ -6,7 +6,6 @@ import type { Operation } from '../merge/ports.ts'
 import type { Outcome } from '../merge/replica.ts'
 import { readAhead, requestOptions } from './consume-limits.ts'
 import { Gate } from './gate.ts'
-import { FORMAT, REVISION } from './names.ts'
 import { decodeOperations, type ReceivedOperation } from './operation-codec.ts'
 import type { OperationStream } from './operation-stream.ts'
 import type { Site } from './site.ts'
@@ -27,8 +26,10 @@ export interface OperationReaderOptions {
   readonly take: (operation: Operation) => Promise<Outcome>
   /** Resolves once the stamps of all operations applied so far are stored. */
   readonly stored: () => Promise<void>
-  /** Republishes a third-party operation on this site's subject, so that other sites can fetch it. */
-  readonly relay: (operation: Operation) => Promise<void>
+  /** Erases the values of a key up to an operation from the stream. Resolves once the message may be acknowledged. */
+  readonly erase: (operation: Operation, seq: number) => Promise<void>
+  /** Whether the history of a key begins with a purge. */
+  readonly wasPurged: (key: string) => Promise<boolean>
   /** The maximum number of messages per pull request, and how long the request waits for them. */
   readonly fetchBatch: number
   readonly fetchWaitMs: number
@@ -109,12 +110,9 @@ export class OperationReader {
     if (operations === undefined) return
     const leave = await gate.enter(data.length, operations.length)
     this.#inProgress.add(seq)
-    void this.#take(message, operations)
+    void this.#take(message, operations, leave)
       .catch((error) => this.#site.logger.debug({ err: error, seq }, 'failed to acknowledge: NATS will deliver again'))
-      .finally(() => {
-        this.#inProgress.delete(seq)
-        leave()
-      })
+      .finally(() => this.#inProgress.delete(seq))
   }
 
   /** Returns undefined for a malformed message, which is not delivered again. */
@@ -125,25 +123,29 @@ export class OperationReader {
       if (!(error instanceof NatsKvError)) throw error
       this.counts.malformed += 1
       this.#reportSkipped(message, error)
-      // Pass no reason to `term`, because servers before 2.11 do not support one.
       message.term()
       return undefined
     }
   }
 
-  async #take(message: JsMsg, operations: readonly ReceivedOperation[]): Promise<void> {
-    const areDone = await Promise.all(operations.map((received) => this.#apply(message, received)))
-    if (areDone.includes(false)) return message.nak(REFUSED_MS)
+  async #take(message: JsMsg, operations: readonly ReceivedOperation[], leave: () => void): Promise<void> {
+    const erasures: Promise<void>[] = []
+    const areDone = await Promise.all(operations.map((received) => this.#apply(message, received, erasures)))
     await this.#options.stored()
+    leave()
+    if (areDone.includes(false)) return message.nak(REFUSED_MS)
+    if (erasures.length > 0) await Promise.all(erasures)
     message.ack()
   }
 
   /** Returns false if the operation has to be delivered again. */
-  async #apply(message: JsMsg, { bucket, operation, revision }: ReceivedOperation): Promise<boolean> {
+  async #apply(message: JsMsg, received: ReceivedOperation, erasures: Promise<void>[]): Promise<boolean> {
+    const { bucket, operation } = received
     try {
       const isOurs = bucket === this.#site.bucket
       const taken = isOurs ? await this.#options.take(operation) : 'foreign'
-      if (isOurs && revision === 0 && this.#needsRelay(message)) await this.#options.relay(operation)
+      const erases = isOurs && (operation.purges || (taken === 'beaten' && (await this.#holdsPurged(received))))
+      if (erases) erasures.push(this.#options.erase(operation, message.seq))
       this.counts[taken] += 1
       return true
     } catch (error) {
@@ -158,10 +160,10 @@ export class OperationReader {
     }
   }
 
-  /** Whether a third-party program published the message on a subject that other sites do not fetch. */
-  #needsRelay({ subject, headers }: JsMsg): boolean {
-    const { route, options } = this.#options.source
-    return route === 'own-subjects' && subject === options.subject && !headers?.get(REVISION) && !headers?.get(FORMAT)
+  /** A value can arrive after the purge of its key, except at the site that wrote it. */
+  async #holdsPurged({ operation: { key, value, stamp }, revision }: ReceivedOperation): Promise<boolean> {
+    const isOwn = stamp.node === this.#site.node && revision > 0
+    return value !== undefined && !isOwn && (await this.#options.wasPurged(key))
   }
 
   #reportSkipped({ subject, seq }: JsMsg, { code, message: why }: NatsKvError): void {

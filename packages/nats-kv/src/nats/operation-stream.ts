@@ -2,8 +2,7 @@
  * A site's operation stream stores local operations and sources those of other sites, so that none is missed while a
  * link is down. Sourced operations use a different subject, so that other sites do not source them again.
  *
- * Servers from 2.10 on rewrite the subject; with older ones, each site publishes on its own subject. Without JetStream
- * domains, sourcing is impossible: sites store the operations that arrive live and find the rest by comparing buckets.
+ * Without JetStream domains, sites store only the operations that arrive live, and find the rest by comparing buckets.
  */
 import {
   AckPolicy,
@@ -18,9 +17,9 @@ import {
 } from '@nats-io/jetstream'
 import { millis, nanos } from '@nats-io/transport-node'
 import { NatsKvError } from '../errors.ts'
+import { formerSubjects } from '../migrations/site-subjects.ts'
 import { ensureStream } from './durability.ts'
 import { orMissing } from './nats-errors.ts'
-import { isRecent } from './open-site.ts'
 import type { Durability, Site } from './site.ts'
 
 const DAY_MS = 86_400_000
@@ -54,15 +53,14 @@ export interface Backlog {
 
 export const NO_BACKLOG: Backlog = { pending: 0, ackPending: 0, lag: 0, isFetching: false }
 
-/** How operations travel between sites: by subject transform, by per-site subjects, or only over live links. */
-export type Route = 'renamed' | 'own-subjects' | 'live-only'
+/** How operations travel between sites: fetched under another subject, or only over live links. */
+export type Route = 'renamed' | 'live-only'
 
 export class OperationStream {
   readonly options: OperationStreamOptions
   readonly route: Route
-  /** The subject on which this site publishes. */
-  readonly ownSubject: string
   readonly #site: Site
+  #found: Partial<StreamConfig> = {}
   #domains: ReadonlySet<string> = new Set()
   /** When the sources were last reconfigured to trigger a fetch. */
   #fetchedMs = Number.NEGATIVE_INFINITY
@@ -70,13 +68,17 @@ export class OperationStream {
   constructor(site: Site, options: OperationStreamOptions) {
     this.#site = site
     this.options = options
-    this.route = routeOf(site)
-    this.ownSubject = this.route === 'own-subjects' ? this.#subjectOf(site.domain as string) : options.subject
+    this.route = site.domain === undefined ? 'live-only' : 'renamed'
   }
 
   /** The domains of the sites that the stream fetches from. */
   get domains(): ReadonlySet<string> {
     return this.#domains
+  }
+
+  /** The subjects of the operations that a site has published itself. */
+  subjectsOf(domain: string | undefined): string[] {
+    return [this.options.subject, ...formerSubjects(this.#found, this.options.subject, domain)]
   }
 
   /** Creates or updates the stream. */
@@ -85,6 +87,7 @@ export class OperationStream {
     const { name } = this.options
     const before = await orMissing(streams.info(name))
     if (before !== undefined) {
+      this.#found = before.config
       this.#domains = domainsOf(before)
       await streams.update(name, { ...before.config, ...this.#changes(before) })
     }
@@ -177,7 +180,7 @@ export class OperationStream {
   }
 
   #changes({ config }: StreamInfo): Partial<StreamConfig> {
-    const subjects = [...new Set([...(config.subjects ?? []), ...this.#subjects()])]
+    const subjects = [...new Set([...(config.subjects ?? []), this.options.subject])]
     return { subjects, sources: [...foreignSources(config), ...this.#sources()] }
   }
 
@@ -204,7 +207,7 @@ export class OperationStream {
     return {
       name: this.options.name,
       description: 'Operations of this site and of the sites that it fetches from',
-      subjects: this.#subjects(),
+      subjects: [this.options.subject],
       retention: RetentionPolicy.Limits,
       num_replicas,
       storage,
@@ -214,24 +217,12 @@ export class OperationStream {
     }
   }
 
-  #subjects(): string[] {
-    const { subject } = this.options
-    // Older servers reject a source that has the stream's own name, unless the stream also lists the source's subject.
-    return this.route === 'own-subjects' ? [subject, this.#subjectOf('*')] : [subject]
-  }
-
-  #subjectOf(domain: string): string {
-    return `${this.options.subject}.site.${domain}`
-  }
-
   #sources(): StreamSource[] {
     const { name, subject } = this.options
     return [...this.#domains].map((domain) => ({
       name,
       external: { api: `$JS.${domain}.API` },
-      ...(this.route === 'own-subjects'
-        ? { filter_subject: this.#subjectOf(domain) }
-        : { subject_transforms: [{ src: subject, dest: `${subject}.from.${domain}` }] }),
+      subject_transforms: this.subjectsOf(domain).map((src) => ({ src, dest: `${subject}.from.${domain}` })),
     }))
   }
 }
@@ -243,11 +234,6 @@ function isPermanent({ status }: JetStreamApiError): boolean {
 /** Returns the description that marks a consumer as belonging to a bucket's agent. */
 function descriptionOf(bucket: string): string {
   return `Joinery agent of the bucket ${bucket}`
-}
-
-function routeOf({ connection, domain }: Site): Route {
-  if (domain === undefined) return 'live-only'
-  return isRecent(connection) ? 'renamed' : 'own-subjects'
 }
 
 /** Returns the domains of a stream's agent-managed sources. */

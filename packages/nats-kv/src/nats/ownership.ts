@@ -94,13 +94,13 @@ export class Ownership {
       const answer = await this.#ping(owner, limits.leaseMs)
       // The successor continues with the consumer and the unacknowledged operations of the same name.
       if (answer === 'answered' && owner.node_id !== this.#own.node_id) throw this.#running(owner)
+      // An agent that restarts after a crash only has to wait for the end of the lease.
+      if (watched === undefined && answer === 'absent') return owner
       if (watched === undefined) logger.info({ node: owner.node_id }, 'the agent is waiting as a standby')
       watched = owner.instance
       onWaiting()
       await delay(limits.leaseMs / CHECKS, undefined, { signal: closing })
-      // An owner without a lease would go on writing when it wakes up.
-      const isSilent = answer === 'absent' || (answer === 'late' && owner.lease_ms !== undefined)
-      silentMs = isSilent ? silentMs + performance.now() - askedMs : 0
+      silentMs = answer === 'answered' ? 0 : silentMs + performance.now() - askedMs
     }
   }
 

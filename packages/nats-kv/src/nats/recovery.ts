@@ -3,14 +3,11 @@ import type { JsMsg } from '@nats-io/jetstream'
 import { natsKvLimits } from '../limits.ts'
 import type { Meta } from '../merge/ports.ts'
 import { ANOTHER_BUCKET, type Past, type Replica } from '../merge/replica.ts'
-import { readAhead } from './consume-limits.ts'
-import { Follower, type FollowerOptions } from './follower.ts'
 import { KV_OPERATION, keyOf, metaBucket, REVISION, streamOf, subjectOf } from './names.ts'
 import { decodeOperations, type ReceivedOperation } from './operation-codec.ts'
 import type { OperationStream } from './operation-stream.ts'
+import { replay } from './replay.ts'
 import type { Site } from './site.ts'
-
-const REPLAY_MESSAGES_MAX = 256
 
 export interface RecoveryOptions {
   readonly source: OperationStream
@@ -90,7 +87,11 @@ async function* unacknowledged(
   { source, acknowledged }: RecoveryOptions,
 ): AsyncGenerator<{ readonly key: string; readonly meta: Meta; readonly rememberedMs: number }> {
   const { name: stream } = source.options
-  for await (const message of replay(site, { stream, subject: source.ownSubject, from: acknowledged + 1 })) {
+  for await (const message of replay(site, {
+    stream,
+    subject: source.subjectsOf(site.domain),
+    from: acknowledged + 1,
+  })) {
     for (const { bucket, operation, revision } of operationsOf(site, message)) {
       const { key, stamp, value } = operation
       if (bucket !== site.bucket || stamp.node !== site.node) continue
@@ -100,26 +101,13 @@ async function* unacknowledged(
   }
 }
 
-function operationsOf({ limits }: Site, { data, headers }: JsMsg): readonly ReceivedOperation[] {
+/** The operations in a message of the log; none if it is malformed. */
+export function operationsOf({ limits }: Site, { data, headers }: JsMsg): readonly ReceivedOperation[] {
   try {
     return decodeOperations(data, (name) => headers?.get(name) ?? '', limits)
   } catch {
     // Skip the malformed message. `OperationReader` will report it.
     return []
-  }
-}
-
-/** Yields the messages currently in a stream, without waiting for new ones. */
-async function* replay(
-  site: Site,
-  replayed: Pick<FollowerOptions, 'stream' | 'subject' | 'from'>,
-): AsyncGenerator<JsMsg> {
-  const { stream: client, manager, connection, limits } = site
-  const ahead = readAhead(connection, { bytesMax: limits.readAheadBytes, messagesMax: REPLAY_MESSAGES_MAX })
-  const follower = new Follower({ ...replayed, client, manager, readAhead: ahead })
-  for await (const message of follower.read()) {
-    if (message !== undefined) yield message
-    if (message === undefined || message.info.pending === 0) return
   }
 }
 

@@ -58,7 +58,6 @@ export class ForeignSites {
 
   start(): void {
     const { everyMs } = this.#options.reconcile
-    // Until the other sites are known, all operations are published on the common subject.
     this.#timer = setInterval(() => {
       const isDue = !this.#hasDiscovered || performance.now() - this.#checkedMs > CHECK_MS
       if (isDue) this.#do(() => this.#check())
@@ -103,9 +102,10 @@ export class ForeignSites {
   /** Republishes an existing entry as a probe, to see which streams acknowledge it. */
   async #discover(): Promise<void> {
     const { log, reconcile } = this.#options
-    const operation = await this.#smallestEntry()
+    const [operation, revision = 0] = (await this.#smallestEntry()) ?? []
     if (operation === undefined) return
-    const answers = await log.countReceivers(...operation)
+    // A repeated purge would make every site scan its log.
+    const answers = await log.countReceivers({ ...operation, purges: false }, revision)
     if (!answers.has(this.#site.domain ?? '')) return
     this.#discoveredMs = performance.now()
     this.#hasDiscovered = true
@@ -120,7 +120,7 @@ export class ForeignSites {
       this.#known.set(name, { streams, missing: streams * published - (acknowledged.get(name) ?? 0) })
       this.#disconnected.delete(name)
     }
-    log.reach = { others: this.#reachesOthers(), foreign: this.#hasForeignSites() }
+    log.hasForeignSites = this.#hasForeignSites()
     if ((isNew && reconcile.onStart) || (isBack && reconcile.onReconnect)) await this.#republishAll()
   }
 
@@ -146,11 +146,6 @@ export class ForeignSites {
     return keys
   }
 
-  #reachesOthers(): boolean {
-    const own = this.#site.domain ?? ''
-    return [...this.#known].some(([name, { streams }]) => name !== own || streams > 1)
-  }
-
   #hasForeignSites(): boolean {
     return [...this.#known].some(([name, { streams }]) => this.#isForeign(name, streams))
   }
@@ -167,7 +162,7 @@ export class ForeignSites {
   }
 
   async #republishAll(): Promise<void> {
-    const { replica, log } = this.#options
+    const { replica } = this.#options
     const { logger } = this.#site
     const gate = new Gate(PUBLISH_CONCURRENT_MAX)
     logger.info({ keys: replica.table.size }, 'publishing the whole bucket for sites without an agent')
@@ -175,7 +170,7 @@ export class ForeignSites {
       const leave = await gate.enter()
       if (this.#isStopped) return
       void replica
-        .read(key, (operation, revision) => log.publishToAll(operation, revision))
+        .repeat(key)
         .catch((error) => logger.warn({ err: error, key }, 'failed to republish an entry'))
         .finally(leave)
     }

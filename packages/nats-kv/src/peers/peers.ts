@@ -161,13 +161,10 @@ export class Peers {
   /** Waits until both sides have applied all in-flight operations, which would otherwise appear to be missing. */
   async #settle({ instance }: Presence): Promise<void> {
     const endMs = performance.now() + SETTLE_MS_MAX
-    for (let before = ''; !this.#isStopped && performance.now() < endMs;) {
+    while (!this.#isStopped && performance.now() < endMs) {
       const both = await Promise.all([this.#options.source.backlog(), requestStatus(this.#site, instance)])
-      // Wait for a stable lag rather than 0: servers before 2.10 also count messages that this site never fetches.
-      const lags = both.map(({ lag }) => lag).join()
-      const isDone = both.every(({ pending, ackPending, isFetching }) => isFetching && pending + ackPending === 0)
-      if (isDone && lags === before) return
-      before = lags
+      if (both.every(({ pending, ackPending, lag, isFetching }) => isFetching && pending + ackPending + lag === 0))
+        return
       await delay(SETTLE_CHECK_MS)
     }
   }

@@ -145,7 +145,8 @@ export class SimSite {
     this.#log.push(logged)
   }
 
-  #note(key: string, meta: Meta): void {
+  #note(key: string, meta: Meta | undefined): void {
+    if (meta === undefined) throw new Error(`the stamp of ${key} was dropped, although no bucket loses entries`)
     if (!isNoted(this.#metas.get(key), meta)) this.#metas.set(key, meta)
     for (let next = this.#log[this.#noted]; next !== undefined; next = this.#log[this.#noted]) {
       const { operation, revision } = next

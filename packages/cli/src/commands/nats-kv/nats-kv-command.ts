@@ -32,7 +32,6 @@ interface SyncFlags extends ConnectionFlags {
   readonly announceOnReconnect: string | true
   readonly reconcileEvery: string
   readonly peerDomains?: string
-  readonly missing: string
   readonly batch: string | true
   readonly standby: string | true
   readonly fetchBatch: string
@@ -57,8 +56,7 @@ function addSync(natsKv: Command, environment: Environment, done: (status: numbe
       '--peer-domains <names>',
       'JetStream domains of the other sites, comma-separated; those with a running agent are found automatically',
     )
-    .option('--missing <policy>', 'how to handle keys purged while no agent was running: restore or delete', 'restore')
-    .option('--standby [bool]', 'wait while another agent with this --node-id runs, and take over from it', 'false')
+    .option('--standby [bool]', 'wait while another agent with this --node-id runs, and take over from it', 'true')
     .option('--batch [bool]', 'publish operations in batches while the agents of all sites have this option', 'false')
     .option('--fetch-batch <count>', 'number of operations to fetch at once', '256')
     .option('--fetch-wait <duration>', 'how long a fetch waits for new operations', '5s')
@@ -93,7 +91,6 @@ function syncOptions(flags: SyncFlags): Omit<SyncOptions, 'connection'> {
       everyMs: goDuration('--reconcile-every', flags.reconcileEvery),
     },
     peerDomains: listed(flags.peerDomains ?? '').map((domain) => name('--peer-domains', domain)),
-    missing: choice('--missing', flags.missing, ['restore', 'delete']),
     standby: goTruth('--standby', flags.standby),
     batch: goTruth('--batch', flags.batch),
     fetchBatch,
