@@ -1,7 +1,10 @@
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { describe, expect, test } from 'vitest'
+import { runningOf } from '../src/cluster.ts'
 import { type Cluster, type ClusterEvent, clusterLimits } from '../src/index.ts'
+import { vmFields } from '../src/model/checks.ts'
 import { shardName, shardOf } from '../src/model/shards.ts'
+import { writeVms } from '../src/view/vm-writes.ts'
 import { code, converged, stoppedAfter, testNetwork, until } from './clusters.ts'
 
 describe('virtual machines', () => {
@@ -167,10 +170,13 @@ describe('virtual machines', () => {
     expect(names(a.listVms({ region: 'nowhere' }))).toEqual([])
   })
 
-  test('may have names that no URL can contain', async () => {
+  test('cannot get a name that no URL can contain, but one that has it can be listed and removed', async () => {
     const [a] = (await testNetwork().several('a')) as [Cluster]
-    await a.updateVm('..', { status: 'running' })
+    expect(await code(a.updateVm('..', { status: 'running' }))).toBe('ID_INVALID')
+    await writeVms(runningOf(a), new Map([['..', vmFields({ status: 'running' }, clusterLimits)]]), 0, {})
     expect(a.listVms().vms).toMatchObject([{ id: '..', status: 'running' }])
+    await a.removeVm('..')
+    expect(a.listVms().vms).toEqual([])
   })
 
   test('are rejected if they are malformed', async () => {
