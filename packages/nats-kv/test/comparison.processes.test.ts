@@ -14,6 +14,7 @@ import { agentOptions, eventually, expectEqual, startCluster, type TestSite } fr
 const cluster = await startCluster()
 const [a, b] = cluster.sites as [TestSite, TestSite]
 const { streams } = await jetstreamManager(a.connection)
+const limit = (a.connection.info?.max_payload as number) - natsKvLimits.envelopeBytes
 
 afterAll(() => cluster.close())
 
@@ -88,7 +89,6 @@ it('the last writes return if a server loses them, although its sequence numbers
 })
 
 it('the largest value that a bucket accepts is replicated, and the limit stays', async () => {
-  const limit = (a.connection.info?.max_payload as number) - natsKvLimits.envelopeBytes
   await expect(a.bucket.put('large', 'x'.repeat(limit + 1))).rejects.toThrow(/exceeds maximum/)
   await share('large', 'x'.repeat(limit))
   await eventually(async () => expect((await b.bucket.status()).maxValueSize).toBe(limit))
@@ -111,7 +111,7 @@ it('an existing bucket gets a limit for values, unless it has a lower one', asyn
   const kvm = new Kvm(a.connection)
   const [open, narrow] = [await kvm.create('open'), await kvm.create('narrow', { maxValueSize: 500 })]
   for (const bucket of ['open', 'narrow']) await serve(bucket, test)
-  expect((await open.status()).maxValueSize).toBe((await a.bucket.status()).maxValueSize)
+  expect((await open.status()).maxValueSize).toBe(limit)
   expect((await narrow.status()).maxValueSize).toBe(500)
 })
 
