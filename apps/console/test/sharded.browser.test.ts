@@ -32,8 +32,8 @@ async function expectPartOnPage(url: string, table: string): Promise<void> {
 
 it('lists the remaining machines, and names the missing owner', async () => {
   const network = testNetwork()
-  const paris = await network.start({ nodeId: 'paris', placement: true })
-  const tokyo = await network.start({ nodeId: 'tokyo', placement: true })
+  const paris = await network.start({ nodeId: 'paris' })
+  const tokyo = await network.start({ nodeId: 'tokyo' })
   await paris.updateVms(new Map(IDS.map((id) => [id, { status: 'running' }])))
   tokyo.join(paris.status().address)
   await divide([clusterSharding(paris), clusterSharding(tokyo)])
@@ -45,7 +45,7 @@ it('lists the remaining machines, and names the missing owner', async () => {
 it('lists the remaining entries, and names the missing owner', async () => {
   const network = memoryNetwork({ scheduler })
   const start = (node: string) =>
-    catalog(node, { placement: true, transports: [network.transport({ node, region: 'r' })] })
+    catalog(node, { transports: [network.transport({ node, region: 'r' })] })
   const [paris, tokyo] = [await start('paris'), await start('tokyo')]
   for (const id of IDS) await paris.add({ kind: 'images', id })
   tokyo.node.join(paris.node.status().address)

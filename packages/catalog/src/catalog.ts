@@ -67,7 +67,6 @@ export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
   const node = await startNode({
     ...rest,
     replication: loaded,
-    placement: options.placement ?? false,
     ...(memoryPressure && { memoryPressure }),
   })
   try {

@@ -10,7 +10,7 @@ import type { EntryKey, Kind } from './model/kinds.ts'
 import type { QueryItem, QueryPage, QueryRequest } from './query/query.ts'
 
 /** Options of a catalog and of the node that replicates it. */
-export interface CatalogOptions extends Omit<NodeOptions, 'placement'> {
+export interface CatalogOptions extends NodeOptions {
   /** The metadata fields to index. Default: `indexedByDefault`. */
   readonly indexed?: readonly string[]
   /** Overrides individual limits. The others keep their defaults. */
@@ -25,11 +25,6 @@ export interface CatalogOptions extends Omit<NodeOptions, 'placement'> {
    * queries take several milliseconds each. Default: false.
    */
   readonly warmUp?: boolean
-  /**
-   * Whether the node follows a placement rule. The methods of `Catalog` then cover only the node's own shards, and
-   * throw `PLACEMENT_ELSEWHERE` if they need others; `gatherCatalog` covers all. Default: false.
-   */
-  readonly placement?: boolean
 }
 
 /** The result of a write. */

@@ -62,7 +62,6 @@ export class LifeCycle {
       ...options,
       node: options.nodeId,
       replication: replicationOf(options),
-      placement: options.placement ?? false,
     })
     try {
       const running = await run(node, options, this.#cluster.limits)

@@ -4,7 +4,7 @@ import type { ClusterLimits } from './limits.ts'
 import type { NodeUsage } from './model/types.ts'
 
 /** Options of `createCluster`. */
-export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits' | 'placement'> {
+export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits'> {
   /** Name of this node, unique in its cluster. */
   readonly nodeId: string
   /** Maximum time between anti-entropy rounds, in milliseconds. While data is changing, they run every second. */
@@ -17,11 +17,6 @@ export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits' | 'p
   readonly maxGossipHops?: number
   /** The load of this node, read for each heartbeat. */
   readonly usage?: () => NodeUsage | undefined
-  /**
-   * Whether the node follows a placement rule. The methods of `Cluster` then cover only the node's own machines, and
-   * throw `PLACEMENT_ELSEWHERE` if they need others; `gatherCluster` covers all. Default: false.
-   */
-  readonly placement?: boolean
   /** Overrides individual limits. The others keep their defaults. */
   readonly limits?: Partial<ClusterLimits>
 }

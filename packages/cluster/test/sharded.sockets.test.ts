@@ -16,7 +16,7 @@ async function sharded(rule: object) {
   const network = testNetwork()
   const clusters: Cluster[] = []
   for (const nodeId of ['a', 'b', 'c']) {
-    const cluster = await network.start({ nodeId, region: nodeId === 'a' ? 'us' : 'eu', placement: true })
+    const cluster = await network.start({ nodeId, region: nodeId === 'a' ? 'us' : 'eu' })
     for (const other of clusters) cluster.join(other.status().address)
     clusters.push(cluster)
   }

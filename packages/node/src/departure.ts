@@ -7,7 +7,7 @@ export interface DepartureOptions extends HandOverOptions {
   /** Resolves when pending writes are durable. */
   readonly idle: () => Promise<void>
   readonly isEmpty: () => boolean
-  readonly retirement: () => Retirement | undefined
+  readonly retirement: () => Retirement
 }
 
 export class Departure {
@@ -52,9 +52,9 @@ export class Departure {
       if (this.#options.isEmpty()) return
       // The comparison can bring a new rule, and with it more documents to hand over.
       do await this.#handOverAll(retirement, this.#cancel.signal)
-      while (retirement?.isComplete === false)
+      while (!retirement.isComplete)
     } catch (error) {
-      if (!this.#isStopped) await retirement?.stay()
+      if (!this.#isStopped) await retirement.stay()
       this.isLeaving = false
       throw error
     } finally {
@@ -62,9 +62,9 @@ export class Departure {
     }
   }
 
-  async #handOverAll(retirement: Retirement | undefined, signal: AbortSignal): Promise<void> {
+  async #handOverAll(retirement: Retirement, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()
-    await retirement?.leave(signal)
+    await retirement.leave(signal)
     signal.throwIfAborted()
     this.handOver = new HandOver(this.#options)
     try {

@@ -13,7 +13,7 @@ import {
   durableState,
   evictDocuments,
   memoryUse,
-  NodeEngine,
+  type NodeEngine,
   type Output,
   presenceBytesMax,
   ReplicationError,
@@ -79,8 +79,8 @@ class RunningNode implements JoineryNode {
   #address = ''
   isIsolated = false
   storeLost: StoreError | undefined
-  #placement: PlacementHost | undefined
-  #roster: RosterHost | undefined
+  #placement!: PlacementHost
+  #roster!: RosterHost
   #stored!: StoredDocuments
   #expiry: Expiry | undefined
   #stopEvicting: (() => void) | undefined
@@ -96,7 +96,7 @@ class RunningNode implements JoineryNode {
       scheduler: options.scheduler,
       idle: () => this.#inTime(this.#require().loop.idle()),
       isEmpty: () => this.#require().engine.status().lives === 0,
-      retirement: () => this.#placement?.retirement,
+      retirement: () => this.#placement.retirement,
       compare: () => {
         for (const { node } of this.#transports.peers()) this.doorbell(node)
       },
@@ -108,14 +108,14 @@ class RunningNode implements JoineryNode {
   }
 
   async start(): Promise<void> {
-    const { node, store, wallMs, randomBytes, scheduler, signing, placement = true, observer = {} } = this.#options
+    const { node, store, wallMs, randomBytes, scheduler, signing, observer = {} } = this.#options
     const actor = await NodeActor.open({ store, node, clock: new HybridClock(wallMs), randomBytes })
     const incarnations = await this.#store.incarnations()
     requireSigning(incarnations, signing !== undefined)
     for (const incarnation of incarnations) this.#documents.incarnations.add(incarnation, incarnation.ended)
     const parts = this.#parts(actor)
     this.#stored = new StoredDocuments(parts)
-    const stored = placement ? await preparePlacement(parts, incarnations) : undefined
+    const stored = await preparePlacement(parts, incarnations)
     const roster = await RosterHost.open(parts)
     this.#roster = roster
     // Queue peers that connect before the engine exists. The protocol allows dropping their messages.
@@ -135,19 +135,19 @@ class RunningNode implements JoineryNode {
       refused: (code, who) => observer.refused?.(code, who),
     })
     const settings = engineOptions(parts, roster.engineOptions(this.#address), this.#unknownSigners)
-    this.#placement = stored && new PlacementHost(parts, settings, stored)
-    if (this.#placement) placements.set(this, this.#placement)
-    const engine = this.#placement?.placed.engine ?? new NodeEngine(settings)
+    this.#placement = new PlacementHost(parts, settings, stored)
+    placements.set(this, this.#placement)
+    const { engine } = this.#placement.placed
     roster.attach(this, engine)
     const loop = new EngineLoop({
-      engine: this.#placement?.placed ?? engine,
+      engine: this.#placement.placed,
       actor,
       scheduler,
       observer,
       store: this.#store,
       send: (to, bytes) => this.#send(to, bytes),
       onOutput: (output) => this.#onOutput(output),
-      onPlacement: (output) => this.#placement?.perform(output),
+      onPlacement: (output) => this.#placement.perform(output),
       // On a full disk the engine retries indefinitely, so reject pending writes rather than keep callers waiting.
       onWriteFailed: (error) => {
         if (error instanceof StoreError && error.code === 'STORE_FULL') this.#outcomes.refuseWrites(refusalOf(error))
@@ -161,7 +161,7 @@ class RunningNode implements JoineryNode {
     this.#expiry = new Expiry(parts, (document) => this.#isOwnToWrite(document))
     void store.lost?.then((reason) => this.#lose(reason))
     // A damaged placement is only restored later, from peers.
-    await Promise.race([this.#placement?.loaded, loop.idle()])
+    await Promise.race([this.#placement.loaded, loop.idle()])
     // Documents in a store without a roster count as synced, so the roster must be stored first.
     await roster.saver.idle()
   }
@@ -208,7 +208,7 @@ class RunningNode implements JoineryNode {
   }
 
   #route(document: string): Pick<StoredDocuments, 'edit' | 'submit' | 'read' | 'delete'> {
-    return this.#placement?.route(document) ?? this.#stored
+    return this.#placement.route(document) ?? this.#stored
   }
 
   #isOwnToWrite(document: string): boolean {
@@ -253,10 +253,10 @@ class RunningNode implements JoineryNode {
   watch(document: string, listener: DocumentListener): () => void {
     if (this.#stored.has(document)) this.#require()
     const unwatch = this.#stored.watch(document, listener)
-    const unfollow = this.#placement?.follow(document)
+    const unfollow = this.#placement.follow(document)
     return () => {
       unwatch()
-      unfollow?.()
+      unfollow()
     }
   }
 
@@ -315,7 +315,7 @@ class RunningNode implements JoineryNode {
     this.#departure.stop()
     this.#expiry?.stop()
     await this.#transports.close()
-    await this.#inTime(Promise.all([loop.stop(), this.#placement?.stop(), this.#roster?.saver.stop()]))
+    await this.#inTime(Promise.all([loop.stop(), this.#placement.stop(), this.#roster.saver.stop()]))
     this.#outcomes.stop()
     this.#stopEvicting?.()
     this.#documents.clear()
@@ -349,8 +349,8 @@ class RunningNode implements JoineryNode {
   #lose(reason: StoreError): void {
     this.storeLost = reason
     void this.#running?.loop.stop()
-    void this.#placement?.stop()
-    void this.#roster?.saver.stop()
+    void this.#placement.stop()
+    void this.#roster.saver.stop()
     this.#outcomes.refuseAll(refusalOf(reason))
   }
 
@@ -360,7 +360,7 @@ class RunningNode implements JoineryNode {
   }
 
   #send(to: string, bytes: Uint8Array): void {
-    this.#roster?.updateAddresses()
+    this.#roster.updateAddresses()
     if (!this.isIsolated && this.#departure.handOver?.maySend(bytes) !== false) this.#transports.send(to, bytes)
   }
 
@@ -386,7 +386,7 @@ class RunningNode implements JoineryNode {
         for (const listener of this.#presenceListeners) listener(output.node, output.state)
         break
       case 'member':
-        this.#roster?.membersChanged()
+        this.#roster.membersChanged()
         break
       default:
     }

@@ -87,17 +87,6 @@ export class Transports {
     return this.#transports.flatMap((transport) => transport.peers())
   }
 
-  /** Announces support for placement rules. If it is required, peers without it are disconnected and refused. */
-  setPlacement(isRequired: boolean): void {
-    for (const transport of this.#transports) transport.setPlacement?.(isRequired ? 'required' : 'supported')
-  }
-
-  /** Returns the connected peers that do not support placement rules, as far as their transports can tell. */
-  peersWithoutPlacement(): NodeId[] {
-    const peers = this.#transports.flatMap((transport) => (transport.setPlacement ? transport.peers() : []))
-    return [...new Set(peers.filter(({ placement }) => !placement).map(({ node }) => node))]
-  }
-
   figures(): NodeTransportFigures {
     const sum = {
       sentMessages: 0,

@@ -37,11 +37,6 @@ export interface NodeOptions {
   /** Tells the node when to evict documents from memory. */
   readonly memoryPressure?: MemoryPressure
   /**
-   * Whether the node follows placement rules. If false, it never gives up a document, and nodes that have rules refuse
-   * its connections. Default: true.
-   */
-  readonly placement?: boolean
-  /**
    * Makes the cluster remove the tombstones of documents that were deleted at least this long ago, once every node of
    * the roster has them. A node that misses a removal is fenced. By default, tombstones are permanent.
    */

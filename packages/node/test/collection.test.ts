@@ -140,7 +140,6 @@ it('removes the tombstones of documents that only some nodes store', async () =>
 
 it.each([
   [{ keepDeletedMs: -1 }, 'expected a duration of 0 ms or more, got -1'],
-  [{ keepDeletedMs: 0, placement: false }, 'the node must follow placement rules'],
 ])('refuses %o', async (options, message) => {
   await expect(testNetwork().start({ node: 'a', ...options })).rejects.toThrow(message)
 })

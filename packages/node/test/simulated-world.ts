@@ -13,7 +13,7 @@ const EPOCH_MS = Date.UTC(2027, 0, 1)
 
 export type HostOptions = Pick<
   NodeOptions,
-  'node' | 'region' | 'store' | 'transports' | 'placement' | 'digestKey' | 'wallMs' | 'scheduler' | 'randomBytes'
+  'node' | 'region' | 'store' | 'transports' | 'digestKey' | 'wallMs' | 'scheduler' | 'randomBytes'
 >
 
 interface Member<Host> {
@@ -75,15 +75,14 @@ export abstract class SimulatedWorld<Host extends { stop(): Promise<void> }> {
     return host
   }
 
-  /** Starts a host that has no peers and no placement. */
+  /** Starts a host that has no peers. */
   unsharded(): Promise<Host> {
-    return this.#open('oracle', { region: 'r', store: memoryStore(), transports: [], placement: false })
+    return this.#open('oracle', { region: 'r', store: memoryStore(), transports: [] })
   }
 
-  #open(node: string, options: Pick<HostOptions, 'region' | 'store' | 'transports' | 'placement'>) {
+  #open(node: string, options: Pick<HostOptions, 'region' | 'store' | 'transports'>) {
     const starting = this.create({
       node,
-      placement: true,
       digestKey: clusterKeys('test').digestKey,
       wallMs: () => EPOCH_MS + this.#schedule.nowMs,
       scheduler: this.#scheduler,

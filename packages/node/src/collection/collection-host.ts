@@ -16,10 +16,9 @@ export function retentionOf({ keepDeletedMs, wallMs, ...options }: NodeOptions):
   return { keepMs: keepDeletedMs, wallMs }
 }
 
-function obstacleOf(keepMs: number, options: Pick<NodeOptions, 'signing' | 'placement' | 'store'>): string | undefined {
+function obstacleOf(keepMs: number, options: Pick<NodeOptions, 'signing' | 'store'>): string | undefined {
   if (!(Number.isFinite(keepMs) && keepMs >= 0)) return `expected a duration of 0 ms or more, got ${keepMs}`
   if (options.signing !== undefined) return 'a signed deletion must be remembered permanently'
-  if (options.placement === false) return 'the node must follow placement rules'
   return options.store.forget === undefined ? 'the store does not implement forget()' : undefined
 }
 

@@ -79,11 +79,7 @@ export function placementControlClient(path: string): PlacementControlClient {
     change: async (change) => JSON.parse(await send(path, 'POST', '/placement', change)),
     plan: async (change) => JSON.parse(await send(path, 'POST', '/plan', change)),
     owners: async (document) => JSON.parse(await send(path, 'GET', `/owners/${encodeURIComponent(document)}`)),
-    async list() {
-      const listing: Listing | string[] = JSON.parse(await send(path, 'GET', '/docs?scope=cluster'))
-      // A node without placement has all documents, and responds with their names.
-      return Array.isArray(listing) ? { documents: listing, unanswered: [] } : listing
-    },
+    list: async () => JSON.parse(await send(path, 'GET', '/docs?scope=cluster')),
   }
 }
 

@@ -15,7 +15,7 @@ import type { Logger } from 'pino'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
 import { changePlacement } from '../placement/change.ts'
-import { placementOf, placements, planPlacement, tombstonesOf } from '../placement/registry.ts'
+import { placementOf, planPlacement, tombstonesOf } from '../placement/registry.ts'
 import { rosterOf } from '../roster/roster-host.ts'
 import { nodeTokens } from '../tokens/node-tokens.ts'
 import type { JoineryNode } from '../types.ts'
@@ -79,8 +79,8 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       return json({
         ...node.status(),
         documents: node.documents().length,
-        placement: placements.get(node)?.controls.status(),
-        collection: placements.get(node)?.collection.status(),
+        placement: placementOf(node).status(),
+        collection: tombstonesOf(node).status(),
       })
     case 'GET /metrics':
       return { status: 200, type: 'text/plain; version=0.0.4', body: await metrics.text() }
@@ -109,7 +109,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
     case 'GET /owners/':
       return json(placementOf(node).owners(nameIn(rest)) ?? membersOf(node))
     case 'GET /docs':
-      return json(await documentsOf(node, searchParams.get('scope')))
+      return json(searchParams.get('scope') === 'cluster' ? await placementOf(node).list() : node.documents())
     case 'GET /docs/':
       return json(await node.read(nameIn(rest), (doc) => documentValue(doc, 'doc')))
     case 'DELETE /docs/':
@@ -134,11 +134,6 @@ function requireSynced(node: JoineryNode): void {
 function membersOf(node: JoineryNode): string[] {
   const members = node.status().members.filter(({ state }) => state !== 'left')
   return members.map((member) => member.node).toSorted()
-}
-
-async function documentsOf(node: JoineryNode, scope: string | null): Promise<object> {
-  const placement = scope === 'cluster' ? placements.get(node) : undefined
-  return placement === undefined ? node.documents() : await placement.controls.list()
 }
 
 /** Returns a signal that aborts when the client disconnects, so an abandoned request has no later effect. */

@@ -2,7 +2,7 @@
 import type { Holdings } from '@joinery/sync/placement'
 import type { Mark } from '@joinery/sync/tokens'
 import type { PlacementHost } from '../placement/placement-host.ts'
-import { placements } from '../placement/registry.ts'
+import { placementHostOf } from '../placement/registry.ts'
 import { TokenError, type TokenErrorCode } from '../tokens/errors.ts'
 import { hostOf, type TokenHost } from '../tokens/host.ts'
 import { TokenStep } from '../tokens/token-step.ts'
@@ -38,58 +38,60 @@ export class Gatherer {
   readonly host: TokenHost
   /** Does nothing, so it shows only that an owner holds the documents and has the marks. */
   readonly reach: Procedure<null, null> = { name: 'reach', kind: 'query', run: () => null }
-  readonly #placed: Placed | undefined
+  readonly #placement: PlacementHost
+  readonly #holdings: Holdings
+  readonly #responder: Responder
+  readonly #choice: OwnerChoice
+  readonly #losses: Losses
 
   constructor(node: JoineryNode, view: View) {
     this.view = view
     this.host = hostOf(node)
-    const placement = placements.get(node)
-    if (placement === undefined) return
+    const placement = placementHostOf(node)
     if (view.erase !== undefined) placement.eraseDerived = view.erase
     placement.onLayout = view.onRules
-    const { holdings } = placement.placed
-    const responder = new Responder(this.host, view, holdings)
-    const losses = new Losses(node, this.host.parts.options.scheduler)
-    responder.operations.set(this.reach.name, this.reach)
-    this.#placed = { placement, holdings, responder, choice: new OwnerChoice(holdings), losses }
+    this.#placement = placement
+    this.#holdings = placement.placed.holdings
+    this.#responder = new Responder(this.host, view, this.#holdings)
+    this.#responder.operations.set(this.reach.name, this.reach)
+    this.#choice = new OwnerChoice(this.#holdings)
+    this.#losses = new Losses(node, this.host.parts.options.scheduler)
   }
 
   /** Begins to answer other nodes. Call it when all operations are defined and the view is filled. */
   open(): void {
-    const placed = this.#placed
-    if (placed !== undefined)
-      placed.placement.forwarder.serve = (from, request) => placed.responder.serve(from, request)
+    this.#placement.forwarder.serve = (from, request) => this.#responder.serve(from, request)
   }
 
   define<Argument, Result>(name: string, operation: Operation<Argument, Result>): Procedure<Argument, Result> {
-    this.#placed?.responder.operations.set(name, operation)
+    this.#responder.operations.set(name, operation)
     return { name, ...operation }
   }
 
   /** Whether a rule applies to the view's documents, or once did. Otherwise operations simply run on this node. */
   get isSharded(): boolean {
-    return this.#placed?.placement.placed.hasHadRules === true
+    return this.#placement.placed.hasHadRules
   }
 
   /** Only for a sharded view. Each owner reports `digestOf` its documents, and the caller adds them up. */
   get digests(): Pick<Holdings, 'digestOf' | 'digestWith'> {
-    return (this.#placed as Placed).holdings
+    return this.#holdings
   }
 
   /** Changes with the rule and the declared nodes. */
-  get version(): string | undefined {
-    return this.#placed?.holdings.version
+  get version(): string {
+    return this.#holdings.version
   }
 
   /** The patterns that have a rule, and those that once had one. */
   get patterns(): { readonly current: readonly string[]; readonly removed: readonly string[] } {
-    const { rules = [], removed = [] } = this.#placed?.holdings.placement ?? {}
+    const { rules, removed } = this.#holdings.placement
     return { current: rules.map(({ pattern }) => pattern), removed }
   }
 
   /** Returns the owners of a document, sorted by name, and those of them that are believed to respond. */
   ownersOf(document: string): { readonly all: readonly string[]; readonly responsive: readonly string[] } {
-    const { holdings } = this.#placed as Placed
+    const holdings = this.#holdings
     const declared = () => holdings.placement.nodes.filter(({ isRetired }) => !isRetired).map(({ node }) => node)
     const all = (holdings.ownersOf(document) ?? declared()).toSorted()
     const candidates = holdings.candidates()
@@ -99,7 +101,7 @@ export class Gatherer {
   /** Returns whether this node's view can answer for a document. */
   holds(document: string): boolean {
     if (!this.isSharded || !this.view.documents.has(document)) return true
-    return this.#placed?.holdings.has(document, this.host.parts.options.node) === true
+    return this.#holdings.has(document, this.host.parts.options.node)
   }
 
   /** Throws `PLACEMENT_ELSEWHERE` unless this node holds the documents. */
@@ -175,7 +177,7 @@ export class Gatherer {
   /** Describes what a list lacks. Unless that is allowed, throws `PLACEMENT_NO_OWNER` or `PLACEMENT_LOST`. */
   incomplete(unanswered: readonly string[], isAllowed: boolean): MaybeIncomplete {
     if (!this.isSharded) return {}
-    const incomplete = unanswered.length > 0 ? this.#silence(unanswered) : this.#placed?.losses.describe()
+    const incomplete = unanswered.length > 0 ? this.#silence(unanswered) : this.#losses.describe()
     if (incomplete === undefined) return {}
     if (isAllowed) return { incomplete }
     const code = incomplete.isLost ? 'PLACEMENT_LOST' : 'PLACEMENT_NO_OWNER'
@@ -194,7 +196,7 @@ export class Gatherer {
   }
 
   #silence(unanswered: readonly string[]): Incomplete {
-    const { holdings } = this.#placed as Placed
+    const holdings = this.#holdings
     const responding = holdings.candidates().filter((node) => this.#isConnected(node))
     return silenceOf(holdings, unanswered, responding)
   }
@@ -207,12 +209,12 @@ export class Gatherer {
   /** A lost connection reveals a failure long before a call times out. */
   #candidates(): string[] {
     const rank = (node: string): number => Number(!this.#isConnected(node))
-    return (this.#placed as Placed).holdings.candidates().sort((a, b) => rank(a) - rank(b))
+    return this.#holdings.candidates().sort((a, b) => rank(a) - rank(b))
   }
 
   #hasCandidate(documents: readonly string[]): boolean {
     const candidates = documents.length === 0 ? [] : this.#candidates()
-    return documents.some((document) => (this.#placed as Placed).choice.ownerOf(document, candidates) !== undefined)
+    return documents.some((document) => this.#choice.ownerOf(document, candidates) !== undefined)
   }
 
   /** Asks the first candidate that owns each document, and then the next. Returns the documents that none holds. */
@@ -222,7 +224,7 @@ export class Gatherer {
     candidates: readonly string[],
   ): Promise<string[]> {
     const { node: self, scheduler } = this.host.parts.options
-    const groups = (this.#placed as Placed).choice.group(documents, candidates)
+    const groups = this.#choice.group(documents, candidates)
     const rest = Array.from(groups, async ([owner, some]) => {
       if (owner === undefined) return some
       // The requests are sent first, so that the other owners work while this node does.
@@ -258,14 +260,13 @@ export class Gatherer {
   }
 
   async #send(node: string, kind: Operation['kind'], request: Request): Promise<Response | undefined> {
-    const { placement, responder, losses } = this.#placed as Placed
-    if (node === this.host.parts.options.node) return await responder.respond(node, request)
-    const outcome = await placement.forwarder.send(node, { kind, request: encode(request) })
+    if (node === this.host.parts.options.node) return await this.#responder.respond(node, request)
+    const outcome = await this.#placement.forwarder.send(node, { kind, request: encode(request) })
     if (outcome === 'declined') return undefined
     const response = outcome === 'silent' ? undefined : decodeResponse(outcome)
     if (response === undefined && kind === 'command') throw this.#unconfirmed(node)
     if (response?.failure !== undefined) throw this.#errorOf(response.failure)
-    losses.heard(node, response?.lostShards)
+    this.#losses.heard(node, response?.lostShards)
     return response
   }
 
@@ -286,11 +287,3 @@ export class Gatherer {
 
 /** A node, and the documents that it answers for. */
 export type Source = Pick<Answer<unknown>, 'node' | 'documents'>
-
-interface Placed {
-  readonly placement: PlacementHost
-  readonly holdings: Holdings
-  readonly responder: Responder
-  readonly choice: OwnerChoice
-  readonly losses: Losses
-}

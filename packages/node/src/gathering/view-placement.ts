@@ -7,7 +7,7 @@ import {
   weightsOf,
 } from '@joinery/sync/placement'
 import { changePlacement } from '../placement/change.ts'
-import { hostOf } from '../placement/registry.ts'
+import { placementHostOf } from '../placement/registry.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
 import { describeGap } from './gaps.ts'
 import type { Gatherer } from './gatherer.ts'
@@ -53,10 +53,9 @@ export function singleRule(pattern: string, documents: readonly string[]): RuleC
   }
 }
 
-/** Throws `PLACEMENT_INVALID` if the node was started without placement. */
 export function viewPlacement(gatherer: Gatherer, ruleChanges: RuleChanges): Sharding {
   const { node } = gatherer.host
-  const { controls } = hostOf(node)
+  const { controls } = placementHostOf(node)
   const changesOf = (change: ShardingChange): readonly PlacementChange[] => {
     if (change.kind === 'place') return ruleChanges(change.rule)
     return change.kind === 'unplace' ? ruleChanges(undefined) : [{ kind: change.kind, node: change.node }]

@@ -3,7 +3,6 @@ import {
   type Listing,
   type PlacedEngine,
   type PlacementChange,
-  PlacementError,
   type PlacementPlan,
   type PlacementRule,
 } from '@joinery/sync/placement'
@@ -24,24 +23,12 @@ export class Controls implements NodePlacement {
     this.#dropper = dropper
   }
 
-  async place(rule: PlacementRule): Promise<void> {
-    this.#requireSupport()
-    await this.#change({ kind: 'place', rule })
+  place(rule: PlacementRule): Promise<void> {
+    return this.#change({ kind: 'place', rule })
   }
 
   plan(...changes: readonly PlacementChange[]): PlacementPlan {
-    if (changes.some(({ kind }) => kind === 'place')) this.#requireSupport()
     return this.#placed.plan(...changes)
-  }
-
-  #requireSupport(): void {
-    const unable = this.#node.transports.peersWithoutPlacement()
-    if (unable.length > 0) {
-      throw new PlacementError(
-        'PLACEMENT_INVALID',
-        `these nodes cannot follow placement rules, because they were started without placement: ${unable.join(', ')}`,
-      )
-    }
   }
 
   unplace(pattern: string): Promise<void> {

@@ -43,16 +43,13 @@ interface StoredState {
   readonly epochRecord: EpochRecord | undefined
 }
 
-/** Reads what the last run left behind, and prepares the transports, which must not be open yet. */
+/** Reads what the last run left behind. */
 export async function preparePlacement(
-  { options: { store }, transports }: NodeParts,
+  { options: { store } }: NodeParts,
   incarnations: readonly IncarnationKey[],
 ): Promise<StoredState> {
-  const hasPlacement = incarnations.some(isPlacementKey)
-  // Until a stored placement is loaded, assume that it has rules.
-  transports.setPlacement(hasPlacement)
   return {
-    hasPlacement,
+    hasPlacement: incarnations.some(isPlacementKey),
     drops: await loadDropRecords(store),
     checkpoint: await boundValue(store, CHECKPOINT),
     epochRecord: await loadEpoch(store),
@@ -150,7 +147,6 @@ export class PlacementHost {
       this.#toDrop = output
       this.#beginWork()
     } else {
-      this.#node.transports.setPlacement(this.placed.hasRules)
       for (const warning of output.warnings) this.#node.options.observer?.placementWarning?.(warning)
       this.onLayout?.()
       this.#onLoaded()

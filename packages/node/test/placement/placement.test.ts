@@ -114,23 +114,6 @@ it('retries a failed drop, and erases after a restart if it could not before', a
   await expect.poll(() => placementOf(again).status()).toMatchObject({ isErasing: false, residue: 'a trace' })
 })
 
-it('keeps a node without placement whole, and apart from nodes with rules', async () => {
-  const { paris, all, start } = await threeNodes()
-  const store = storeWith(() => ({}))
-  const whole = await start('whole', { store, placement: false })
-  await set(whole, 'eu/a', increment('n'))
-  await converged([...all, whole], 'eu/a')
-  expect(() => placementOf(whole)).toThrow('does not follow placement rules')
-  await expect(placementOf(paris).place(inEurope)).rejects.toThrow(/cannot follow placement rules.*: whole/)
-  await whole.stop()
-  await placementOf(paris).place({ pattern: '*', nodes: ['paris'] })
-  await until(() => all.flatMap((node) => node.documents()).length === 1)
-  const refused = vi.fn()
-  const again = await start('whole', { store, placement: false, observer: { refused } })
-  expect(refused).toHaveBeenCalledWith('TRANSPORT_PLACEMENT', expect.anything())
-  expect(again.documents()).toEqual(['eu/a'])
-})
-
 it.each([
   {},
   { pattern: 'a*b' },

@@ -11,7 +11,6 @@ import { type Bye, decodeBye, encodeBye, type Hello } from './hello.ts'
 import { Intake } from './intake.ts'
 import type { NodeTransportLimits } from './limits.ts'
 import { Outflow } from './outflow.ts'
-import { type PlacementMode, placementRefusal } from './placement.ts'
 import { secureStream } from './secure-stream.ts'
 
 /** State and callbacks shared by all connections of a transport. */
@@ -20,7 +19,6 @@ export interface ConnectionContext {
   readonly secureContext: SecureContext
   readonly scheduler: Scheduler
   readonly limits: NodeTransportLimits
-  readonly placement: PlacementMode | undefined
   hello(): Hello
   /** Registers the connection as the active one for `peer`, or returns a refusal code. */
   admit(connection: NodeConnection, peer: Hello): TransportRefusal | undefined
@@ -78,7 +76,7 @@ export class NodeConnection {
       authentication,
       hello: context.hello(),
       send: (kind, body) => this.#outflow.write(encodeNodeFrame(kind, body)),
-      admit: (peer) => (this.#isRuledOut(peer) ? placementRefusal.code : context.admit(this, peer)),
+      admit: (peer) => context.admit(this, peer),
     })
     this.#listen(stream)
   }
@@ -86,15 +84,6 @@ export class NodeConnection {
   /** The peer's `hello`, once the peer is authenticated. */
   get peer(): Hello | undefined {
     return this.#peer
-  }
-
-  /** Whether this node requires support for placement rules and the peer has not announced it. */
-  get lacksPlacement(): boolean {
-    return this.#peer !== undefined && this.#isRuledOut(this.#peer)
-  }
-
-  #isRuledOut({ placement }: Hello): boolean {
-    return this.#context.placement === 'required' && !placement
   }
 
   get waitingBytes(): number {
@@ -235,14 +224,11 @@ export class NodeConnection {
     this.#peer = peer
     this.#reader.bytesMax = this.#context.limits.messageBytesMax
     if (refusal === undefined) this.#context.opened(this)
-    else if (this.lacksPlacement) this.close(placementRefusal)
     else if (refusal === 'TRANSPORT_DUPLICATE' && this.role === 'dialled') this.retire({ code: refusal, detail: '' })
     else this.close({ code: refusal, detail: 'the peer was authenticated but not admitted' })
   }
 
   #message(body: Uint8Array): void {
-    // A retired connection may still be receiving when placement becomes required.
-    if (this.lacksPlacement) return
     this.#messageAtMs = this.#receivedAtMs
     this.#context.message(this, body)
   }

@@ -26,8 +26,6 @@ export type TransportErrorCode =
   | 'TRANSPORT_CLUSTER_MISMATCH'
   /** The peer runs a release with another protocol version. Upgrade all nodes to the same release. */
   | 'TRANSPORT_VERSION'
-  /** One of the two nodes has placement rules, and the other was started without `placement`. */
-  | 'TRANSPORT_PLACEMENT'
   /** The peer sent an invalid frame. */
   | 'TRANSPORT_MALFORMED'
   /** A connection to this peer already exists and is kept. Harmless: both ends dialled each other. */

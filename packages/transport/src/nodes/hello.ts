@@ -17,12 +17,10 @@ export interface Hello {
   readonly instance: Uint8Array
   /** The largest message that the sender accepts. */
   readonly messageBytesMax: number
-  /** Whether the sender follows placement rules. */
-  readonly placement: boolean
 }
 
 export function encodeHello(hello: Hello): Uint8Array {
-  const { cluster, node, region, address, instance, messageBytesMax, placement } = hello
+  const { cluster, node, region, address, instance, messageBytesMax } = hello
   const writer = new Writer(256)
   writer.byte(LINK_VERSION)
   writer.string(cluster)
@@ -31,7 +29,6 @@ export function encodeHello(hello: Hello): Uint8Array {
   writer.string(address)
   writer.append(instance)
   writer.varint(messageBytesMax)
-  writer.varint(Number(placement))
   return writer.finish()
 }
 
@@ -53,7 +50,6 @@ export function decodeHello(bytes: Uint8Array): Hello {
       address: reader.string(addressBytesMax),
       instance: reader.view(instanceBytes).slice(),
       messageBytesMax: reader.varint(),
-      placement: reader.varint(1) === 1,
     }
   })
 }
@@ -94,7 +90,6 @@ const sayable: readonly Bye['code'][] = [
   'TRANSPORT_NAME_MISMATCH',
   'TRANSPORT_CLUSTER_MISMATCH',
   'TRANSPORT_VERSION',
-  'TRANSPORT_PLACEMENT',
   'TRANSPORT_MALFORMED',
   'TRANSPORT_DUPLICATE',
   'TRANSPORT_FULL',

@@ -14,8 +14,6 @@ export interface TransportPeer {
   readonly region: string
   /** The peer's advertised address; empty if it accepts no connections. */
   readonly address: string
-  /** True if the peer announced support for placement rules when it connected. See `setPlacement`. */
-  readonly placement?: boolean
 }
 
 /** Callbacks from a transport to its host. They must not throw. */
@@ -75,11 +73,6 @@ export interface NodeTransport {
    * not guarantee delivery. Throws `TRANSPORT_TOO_LARGE`.
    */
   send(to: NodeId, bytes: Uint8Array): boolean
-  /**
-   * Announces to peers that this node supports placement rules. Call it before `open`, and again to change the mode.
-   * `required` also disconnects and refuses peers without that support, and reports them as `TRANSPORT_PLACEMENT`.
-   */
-  setPlacement?(mode: 'supported' | 'required'): void
   /** Returns whether there is an open connection to `node`. */
   reaches(node: NodeId): boolean
   /** Returns the currently connected peers. */

@@ -11,7 +11,6 @@ import { type Hello, instanceBytes } from './hello.ts'
 import { clusterNameBytesMax, type NodeTransportLimits, nodeNameBytesMax, nodeTransportLimits } from './limits.ts'
 import { Links } from './links.ts'
 import { PendingHandshakes } from './pending-handshakes.ts'
-import { type PlacementMode, placementRefusal } from './placement.ts'
 import type { NodeTransport, NodeTransportEvents, NodeTransportFigures, TransportPeer } from './port.ts'
 import { secureContext } from './secure-stream.ts'
 import { Unsent } from './unsent.ts'
@@ -50,7 +49,6 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   readonly secureContext: SecureContext
   readonly scheduler: Scheduler
   readonly limits: NodeTransportLimits
-  placement: PlacementMode | undefined
   readonly #wire: Wire
   readonly #options: SecureTransportOptions
   readonly #instance: Uint8Array
@@ -148,11 +146,6 @@ class SecureTransport implements NodeTransport, ConnectionContext {
     return true
   }
 
-  setPlacement(mode: PlacementMode): void {
-    this.placement = mode
-    for (const link of this.#links.all()) if (link.lacksPlacement) link.close(placementRefusal)
-  }
-
   reaches(node: NodeId): boolean {
     return this.#links.of(node) !== undefined
   }
@@ -183,8 +176,7 @@ class SecureTransport implements NodeTransport, ConnectionContext {
   hello(): Hello {
     const { cluster, node, region } = this.#options
     const { messageBytesMax } = this.limits
-    const placement = this.placement !== undefined
-    return { cluster, node, region, address: this.#address, instance: this.#instance, messageBytesMax, placement }
+    return { cluster, node, region, address: this.#address, instance: this.#instance, messageBytesMax }
   }
 
   #accept(stream: Duplex, remote: string): void {
@@ -276,8 +268,8 @@ class SecureTransport implements NodeTransport, ConnectionContext {
 }
 
 function peerOf({ peer }: NodeConnection): TransportPeer {
-  const { node, region, address, placement } = peer as Hello
-  return { node, region, address, ...(placement && { placement }) }
+  const { node, region, address } = peer as Hello
+  return { node, region, address }
 }
 
 function sameBytes(a: Uint8Array, b: Uint8Array): boolean {

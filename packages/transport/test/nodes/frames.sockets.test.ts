@@ -118,7 +118,6 @@ test('what goes over the wire is what docs/protocol/replication.md says', () => 
     address: 'tcp://h:1',
     instance: Uint8Array.from({ length: 16 }, (_, i) => i),
     messageBytesMax: 262_144,
-    placement: true,
   }
   const body = [
     '02',
@@ -128,7 +127,6 @@ test('what goes over the wire is what docs/protocol/replication.md says', () => 
     '097463703a2f2f683a31',
     '000102030405060708090a0b0c0d0e0f',
     '808010',
-    '01',
   ].join('')
   expect(Buffer.from(encodeHello(hello)).toString('hex')).toBe(body)
   const frame = encodeNodeFrame(frameKind.hello, encodeHello(hello))

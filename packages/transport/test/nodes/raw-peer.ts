@@ -28,7 +28,6 @@ export function helloOf(node: string, more: Partial<Hello> = {}): Hello {
     address: '',
     instance,
     messageBytesMax: 262_144,
-    placement: false,
     ...more,
   }
 }

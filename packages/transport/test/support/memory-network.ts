@@ -3,7 +3,6 @@ import type { Scheduler } from '@joinery/sync'
 import type { NodeId } from '@joinery/sync/replication'
 import { TransportError } from '../../src/nodes/errors.ts'
 import { addressBytesMax, type NodeTransportLimits, nodeTransportLimits } from '../../src/nodes/limits.ts'
-import { type PlacementMode, placementRefusal } from '../../src/nodes/placement.ts'
 import type { NodeTransport, NodeTransportEvents, NodeTransportFigures, TransportPeer } from '../../src/nodes/port.ts'
 
 export interface MemoryNetworkOptions {
@@ -42,7 +41,6 @@ class MemoryTransport implements NodeTransport {
   readonly #waiting = new Map<NodeId, number>()
   readonly #counted = { sentMessages: 0, sentBytes: 0, receivedMessages: 0, receivedBytes: 0, droppedMessages: 0 }
   #events: NodeTransportEvents | undefined
-  #placement: PlacementMode | undefined
   #wasOpened = false
 
   constructor(context: Context, { node, region }: { readonly node: NodeId; readonly region: string }) {
@@ -88,35 +86,10 @@ class MemoryTransport implements NodeTransport {
     const other = this.#context.open.get(address)
     if (this.#events === undefined || other === undefined || other === this || this.#linked.has(other.#self.node))
       return
-    if (this.#refuse(other) || other.#refuse(this)) return
     this.#linked.set(other.#self.node, other)
     other.#linked.set(this.#self.node, this)
-    this.#events?.connected(this.#peerOf(other))
-    other.#events?.connected(other.#peerOf(this))
-  }
-
-  #peerOf(other: MemoryTransport): TransportPeer {
-    return this.#placement && other.#placement ? { ...other.#self, placement: true } : other.#self
-  }
-
-  setPlacement(mode: PlacementMode): void {
-    const isRelaxed = this.#placement === 'required' && mode === 'supported'
-    this.#placement = mode
-    const events = this.#events
-    if (events === undefined) return
-    for (const other of this.#linked.values()) if (this.#refuse(other)) this.#disconnect(other, events)
-    if (!isRelaxed) return
-    for (const { address } of this.#joined) this.#connect(address)
-    this.#acceptJoins()
-  }
-
-  /** If `other` lacks the required support for placement rules, reports that at both ends and returns true. */
-  #refuse(other: MemoryTransport): boolean {
-    if (this.#placement !== 'required' || other.#placement !== undefined) return false
-    const { code, detail } = placementRefusal
-    this.#events?.refused(code, { node: other.#self.node, detail })
-    other.#events?.refused(code, { node: this.#self.node, detail: 'reported by the peer' })
-    return true
+    this.#events?.connected(other.#self)
+    other.#events?.connected(this.#self)
   }
 
   send(to: NodeId, bytes: Uint8Array): boolean {
@@ -158,7 +131,7 @@ class MemoryTransport implements NodeTransport {
   }
 
   peers(): readonly TransportPeer[] {
-    return [...this.#linked.values()].map((other) => this.#peerOf(other))
+    return [...this.#linked.values()].map((other) => other.#self)
   }
 
   figures(): NodeTransportFigures {

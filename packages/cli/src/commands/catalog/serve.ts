@@ -51,7 +51,6 @@ async function start(
     node: name,
     region,
     early: true,
-    placement: true,
     ...defined({ indexed, warmUp }),
   })
   const stopGossips = await startGossips(gossips, { ...parts, cluster, node: catalog.node }).catch(

@@ -40,7 +40,7 @@ export async function startClusterCommand(options: ClusterStartOptions, environm
 
 async function start({ name, region, heartbeat }: ClusterStartOptions, parts: HostParts): Promise<StartedHost> {
   const limits = defined({ heartbeatMs: heartbeat })
-  const cluster = createCluster({ ...parts, limits, nodeId: name, region, placement: true, usage: usageReader() })
+  const cluster = createCluster({ ...parts, limits, nodeId: name, region, usage: usageReader() })
   await cluster.start()
   return {
     join: (address) => cluster.join(address),
