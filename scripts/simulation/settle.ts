@@ -3,6 +3,7 @@ import { Violation } from './oracle/judge.ts'
 import { format } from './oracle/place.ts'
 import { scheduler } from './runtime/scheduler.ts'
 import type { Page } from './world/page.ts'
+import { DOCUMENT } from './world/schema.ts'
 import type { World } from './world/world.ts'
 
 export const ROUND_MS = 2_000
@@ -36,7 +37,16 @@ export async function settle(world: World): Promise<Page> {
     await converge(world, witness)
   }
   await converge(world, witness)
+  if (await findsDamage(world)) await converge(world, witness)
   return witness
+}
+
+/** A server that has the document in memory notices a damaged head only when a file is read. Repairs begin then. */
+async function findsDamage({ features, attachments: [first], server }: World): Promise<boolean> {
+  if (!features.has('damage') || first === undefined) return false
+  const path = `docs/${DOCUMENT}/files/${first.file.hash}`
+  const answer = await server.call('GET', path, { accepted: [503], tolerated: [403, 404] })
+  return answer?.includes('STORE_DAMAGED') === true
 }
 
 /** Removed devices get a last chance to send their edits. */

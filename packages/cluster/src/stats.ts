@@ -53,7 +53,7 @@ export interface ClusterStats {
     readonly succeededSyncs: number
     /** The average time taken to converge with a peer; 0 if this has not happened yet. */
     readonly averageSeconds: number
-    /** How long this node has been out of sync; 0 if it is in sync. */
+    /** How long this node has been out of sync, or another one unreachable; 0 if it is in sync. */
     readonly differsSeconds: number
     /** The number of changes received through anti-entropy. */
     readonly keysExchanged: number

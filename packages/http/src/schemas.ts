@@ -12,7 +12,7 @@ export function component(name: string, about: z.GlobalMeta = {}): z.GlobalMeta 
 export const health: z.ZodType<unknown> = z.strictObject({ status: z.enum(['ok', 'ready']) }).meta(component('Health'))
 
 export const nodeHealth: z.ZodType<unknown> = z
-  .strictObject({ status: z.enum(['ok', 'ready']), sync: z.enum(['never-synced', 'copies-lost', 'fenced']).optional() })
+  .strictObject({ status: z.enum(['ok', 'ready']), sync: z.enum(['catching-up', 'standalone']).optional() })
   .meta(component('Health'))
 
 export const problem: z.ZodType<unknown> = z

@@ -13,7 +13,7 @@ import { defaultHttpLimits, type HttpLimits } from './limits.ts'
 import type { TlsIdentity } from './listener.ts'
 import { boundedLog } from './log/bounded-log.ts'
 import { type ApiInfo, addDescription, addHealthRoutes, addMetricsRoute } from './meta.ts'
-import { addRoster, gapOf, type ServedRoster, SYNC_HEADER, syncRefusal } from './roster/routes.ts'
+import { addRoster, fitStateOf, type ServedRoster, SYNC_HEADER, syncGuard } from './roster/routes.ts'
 import { readSite, type SiteOptions } from './site.ts'
 import { checkOrigin, chooseAddress } from './start.ts'
 
@@ -41,8 +41,6 @@ export interface ServeApiOptions {
   readonly allowOrigins?: readonly string[]
   /** Allows listening on a non-loopback address without API keys. */
   readonly insecure?: boolean
-  /** Makes `/readyz` return 503 until the node has synced with its cluster. Default: false. */
-  readonly requireSync?: boolean | undefined
   /** An application's static files, served at `/`. */
   readonly site?: SiteOptions | undefined
   /** Overrides individual limits. The others keep their defaults. */
@@ -90,10 +88,12 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
   })
   const runOnce = api.receipts && nodeWrites(api.receipts, { limits, log, asRefusal: api.asRefusal })
   const endpoints = { ...api, app, load, limits, keys, runOnce, bodies: bodyReader(limits) }
-  if (roster !== undefined) addRoster(endpoints, roster)
+  if (roster !== undefined) {
+    for (const pattern of api.gated) app.use(pattern, syncGuard(roster))
+    addRoster(endpoints, roster)
+  }
   api.addRoutes(endpoints)
-  const failure = () => api.storeLost?.() ?? (options.requireSync ? syncRefusal(roster) : undefined)
-  addHealthRoutes(app, load, failure, roster && (() => gapOf(roster)))
+  addHealthRoutes(app, load, api.storeLost, roster && (() => fitStateOf(roster)))
   addDescription(app, { ...api.info, version, keyDescription: 'Required once any API key exists.' })
   addMetricsRoute(app, keys, metrics)
   if (site === undefined) addFrontPage(app, { ...api.info, version })

@@ -162,7 +162,7 @@ class RunningNode implements JoineryNode {
     void store.lost?.then((reason) => this.#lose(reason))
     // A damaged placement is only restored later, from peers.
     await Promise.race([this.#placement.loaded, loop.idle()])
-    // Documents in a store without a roster count as synced, so the roster must be stored first.
+    // Documents in a store without a roster count as restored, so the roster must be stored first.
     await roster.saver.idle()
   }
 
@@ -289,7 +289,7 @@ class RunningNode implements JoineryNode {
       actor: actor.latest,
       storeId: store.identity.storeId,
       peers: this.#transports.peers(),
-      members: engine.members(),
+      members: this.#roster.members(),
       replication: engine.status(),
       isSigned: this.#options.signing !== undefined,
       ...this.#unknownSigners.status(),

@@ -36,8 +36,10 @@ it('reports a peer as down after a restart, and finds it again', async () => {
   await Promise.all([a.stop(), b.stop()])
   const first = await start('a')
   expect(await rosterMetrics(rosterOf(first)).text()).toContain('\njoinery_node_roster_nodes_down 1\n')
+  expect([await rosterOf(first).caughtUp(1), rosterOf(first).state]).toEqual([false, 'catching-up'])
+  expect(first.status().members).toContainEqual(expect.objectContaining({ node: 'b', state: 'dead' }))
   const second = await start('b')
-  expect(rosterOf(second).state).toBe('synced')
+  expect(await rosterOf(second).caughtUp(30_000)).toBe(true)
   await set(second, 'later', increment('n'))
   await converged([first, second], 'later')
 })
@@ -63,14 +65,14 @@ it('keeps no peers in a copy of the store, or after leaving', async () => {
   expect(await copy.values(PREFIX)).toHaveLength(1)
 })
 
-it('takes a store with documents but no roster for synced, and reports a damaged entry', async () => {
+it('does not take a store with documents but no roster for synced, and reports a damaged entry', async () => {
   const { a, b, stores, network } = await pair()
   await Promise.all([a.stop(), b.stop()])
   for (const { name } of await stores.b.values(PREFIX)) await stores.b.setValue(name, 'AQ==')
   const storeFailed = vi.fn()
   const again = await network.start({ node: 'b', store: stores.b, observer: { storeFailed } })
   again.join('memory://a')
-  expect(rosterOf(again).state).toBe('synced')
+  expect(rosterOf(again).state).toBe('never-synced')
   expect(storeFailed).toHaveBeenCalledTimes(2)
 })
 

@@ -1,34 +1,11 @@
 import { expect, it } from 'vitest'
 import { type NodeMetrics, nodeMetrics } from '../src/index.ts'
-import { Partitions } from '../src/metrics/partitions.ts'
 import { confirmed, increment, testNetwork, until } from './nodes.ts'
 
 async function sample(metrics: NodeMetrics, name: string): Promise<number> {
   const lines = (await metrics.text()).split('\n')
   return Number(lines.find((line) => line.startsWith(`joinery_node_${name} `))?.split(' ')[1])
 }
-
-it('a partition lasts from the suspicion until the member is back', () => {
-  const partitions = new Partitions()
-  const members = [{ node: 'a' }, { node: 'b' }]
-  partitions.update('a', 'suspect', 1_000)
-  expect(partitions.longestSeconds(members, 9_000)).toBe(0)
-  partitions.update('a', 'dead', 25_000)
-  partitions.update('b', 'dead', 31_000)
-  expect(partitions.longestSeconds(members, 41_000)).toBe(40)
-  expect(partitions.update('a', 'alive', 61_000)).toBe(60)
-  expect(partitions.longestSeconds(members, 61_000)).toBe(30)
-})
-
-it('refuted suspicions, departures and forgotten members are not partitions', () => {
-  const partitions = new Partitions()
-  partitions.update('a', 'suspect', 0)
-  expect(partitions.update('a', 'alive', 1_000)).toBeUndefined()
-  partitions.update('b', 'dead', 0)
-  expect(partitions.update('b', 'left', 1_000)).toBeUndefined()
-  partitions.update('c', 'dead', 0)
-  expect(partitions.longestSeconds([{ node: 'a' }, { node: 'b' }], 2_000)).toBe(0)
-})
 
 it('a node reports convergence, comparisons, and a peer that stops and returns', async () => {
   const network = testNetwork()

@@ -34,7 +34,7 @@ function Statistics({ status, others }: { readonly status: Status; readonly othe
         title="In sync"
         note={averageSeconds === 0 ? 'always, so far' : `differences last ${secondsText(averageSeconds)} on average`}
       >
-        {inSync(peers.length, differsSeconds)}
+        {inSync(others, differsSeconds)}
       </Tile>
       <Tile title="Unconfirmed" note="changes that no other node has confirmed yet">
         {unconfirmed}
@@ -49,8 +49,8 @@ function Statistics({ status, others }: { readonly status: Status; readonly othe
   )
 }
 
-function inSync(peers: number, differsSeconds: number): string {
-  if (peers === 0) return '-'
+function inSync(others: number, differsSeconds: number): string {
+  if (others === 0) return '-'
   return differsSeconds === 0 ? 'Yes' : `No, for ${secondsText(differsSeconds)}`
 }
 

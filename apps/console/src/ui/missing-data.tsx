@@ -4,6 +4,7 @@ import type { ReactElement } from 'react'
 import { useAnswer } from '../use-answer.ts'
 
 const gaps: Readonly<Partial<Record<RosterStatus['state'], string>>> = {
+  'catching-up': 'This node has not caught up since it started. It may lack recent changes.',
   'never-synced': 'This node has never synced with its cluster. It may lack any data.',
   'copies-lost': 'This node has lost its store and has not synced since. It may lack any data.',
   fenced: 'This node has missed a removal of tombstones and does not replicate. Its data may be outdated.',

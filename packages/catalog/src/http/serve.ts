@@ -8,7 +8,7 @@ import {
   tokenHeaders,
   tokenWrapper,
 } from '@joinery/http'
-import { rosterOf, tokenLimits } from '@joinery/node'
+import { rosterOf, tokenLimits, withRemarks } from '@joinery/node'
 import { nodeReceipts } from '@joinery/node/internal'
 import { catalogErrors } from '../errors.ts'
 import { catalogSharding } from '../gathering/gather-catalog.ts'
@@ -48,7 +48,12 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
     asRefusal: asCatalogRefusal,
     storeLost: () => catalog.node.storeLost ?? catalog.node.storeFull,
     receipts: () => nodeReceipts(catalog.node),
-    roster: { path: '/catalog/roster', get: () => rosterOf(catalog.node) },
+    roster: {
+      path: '/catalog/roster',
+      get: () => rosterOf(catalog.node),
+      statusPaths: ['/catalog/status', '/catalog/placement'],
+      withRemarks,
+    },
     addRoutes(to) {
       const wrapper = tokenWrapper({
         tokens: () => catalogTokens(catalog),

@@ -1,5 +1,6 @@
 // Integration test: many random histories.
 /** A sharded catalog whose rule and nodes change under writes, with an unsharded one as the oracle. */
+import { rosterOf, withRemarks } from '@joinery/node'
 import { historyRuns, historySeed } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import {
@@ -17,6 +18,8 @@ import { World } from './world.ts'
 const SEEDS = Array.from({ length: Math.ceil(historyRuns / 100) }, (_, i) => historySeed + i)
 const STEPS = 60
 const IDS = 60
+/** The time within which a write reaches all connected owners, even under a lazy rule and with lost messages. */
+const SPREAD_MS = 60_000
 const NODES = ['a', 'b', 'c', 'd', 'e', 'f']
 
 const nameOf = ({ kind, id }: EntryKey): string => `${kind}/${id}`
@@ -61,6 +64,8 @@ class History {
   readonly #tokens = new Map<string, string>()
   /** Entries with a write that may or may not have happened. */
   readonly unsure: Set<string> = new Set()
+  /** The number of answers after a restart that were not marked, and so were compared with the oracle. */
+  checked = 0
   #down: string | undefined
   #joined = 4
 
@@ -138,6 +143,35 @@ class History {
     else expect(items.length).toBe(new Set(items.map(nameOf)).size)
   }
 
+  /** Restarts a node, with its disk or without, after it has missed writes. No node may then give an outdated answer. */
+  async restart(): Promise<void> {
+    const { world } = this
+    await this.heal()
+    await world.settled()
+    await world.pass(SPREAD_MS)
+    const node = world.pick([...world.running.keys()].filter((each) => each !== 'a'))
+    const hasCopies = catalogSharding(world.host('a')).status()?.rules[0]?.copies !== 1
+    await world.stop(node)
+    if (hasCopies && world.random.below(4) === 0) world.loseDisk(node)
+    for (let i = 0; i < 6; i += 1) await this.#write()
+    await world.pass(SPREAD_MS)
+    await world.start(node)
+    for (let i = 0; i < 6; i += 1) {
+      await world.finish(Promise.all(world.hosts.map((catalog) => this.#checkAnswer(catalog))))
+      await world.pass(world.random.below(300))
+    }
+  }
+
+  async #checkAnswer(catalog: Catalog): Promise<void> {
+    const request = { q: 'id:snap*', limit: 1_000, partial: true }
+    const remarks = { isBehind: rosterOf(catalog.node).state !== 'synced' }
+    const { items, incomplete } = await withRemarks(remarks, () => gatherCatalog(catalog).query(request))
+    if (remarks.isBehind || incomplete !== undefined) return
+    const sure = (all: readonly QueryItem[]) => all.filter((item) => !this.unsure.has(nameOf(item)))
+    expect(sure(items)).toEqual(sure(this.oracle.query(request).items))
+    this.checked += 1
+  }
+
   async changeRule(isFirst = false): Promise<void> {
     const { world } = this
     const catalog = isFirst ? world.host('a') : this.#synced()
@@ -181,7 +215,8 @@ test.each(SEEDS)('all nodes of a sharded catalog answer like an unsharded one (s
   await history.fill()
   await history.changeRule(true)
   world.loss = world.pick([0, 5, 15])
-  for (let i = 0; i < STEPS; i += 1) await history.step()
+  for (let i = 1; i <= STEPS; i += 1) await (i % 20 === 0 ? history.restart() : history.step())
+  expect(history.checked).toBeGreaterThan(0)
   world.loss = 0
   await history.heal()
   await world.settled()

@@ -13,8 +13,6 @@ export interface NodeOptions extends PeeringOptions, TuningFlags {
   readonly store: string
   /** Replace a damaged store, and fetch its data from the other nodes. */
   readonly rebuild?: boolean
-  /** Report the node as not ready until it has synced with its cluster. */
-  readonly requireSync?: boolean
   readonly logLevel: LogLevel
 }
 
@@ -41,10 +39,6 @@ export function linkFlags(command: Command): Command {
       'nodes that may connect, one NAME ed25519:KEY per line; reloaded when it changes (env NODES)',
     )
     .option('--secret <file>', 'shared cluster secret, instead of keys or in addition to them (env SECRET_FILE)')
-    .option(
-      '--require-sync',
-      'until a new node has the data of its cluster, fail /readyz and the commands of joinery node that use documents (env REQUIRE_SYNC=true)',
-    )
     .option(
       '--sign',
       'sign changes and reject unsigned ones; use it on all nodes of a cluster or on none (env SIGN=true)',

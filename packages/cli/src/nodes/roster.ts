@@ -4,6 +4,7 @@ import { type Output, printLine } from '../process/output.ts'
 import { printable } from '../process/printable.ts'
 
 const gaps: Readonly<Record<string, string>> = {
+  'catching-up': 'has not caught up since it started, so it may lack recent writes and deletions',
   'never-synced': 'has never synced with its cluster, so it may lack any data and rules',
   'copies-lost': 'has lost its store and has not synced since, so it may lack any data and rules',
   fenced:
@@ -30,9 +31,18 @@ export function printRoster(stdout: Output, roster: RosterStatus, json: boolean)
   else for (const node of roster.nodes) printLine(stdout, printable(nodeLine(node)))
 }
 
-function nodeLine({ node, region, address, isUp, hasSynced, storesReplaced, lostShards }: RosterNode): string {
+function nodeLine({
+  node,
+  region,
+  address,
+  isUp,
+  downSeconds,
+  hasSynced,
+  storesReplaced,
+  lostShards,
+}: RosterNode): string {
   const states = [
-    isUp ? 'up' : 'down',
+    isUp ? 'up' : downSeconds > 0 ? `down for ${Math.round(downSeconds)} s` : 'down',
     ...(hasSynced === false ? [storesReplaced > 0 ? 'copies lost' : 'never synced'] : []),
     ...(lostShards > 0 ? [`lost shards: ${lostShards}`] : []),
   ]

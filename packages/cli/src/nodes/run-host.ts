@@ -24,6 +24,7 @@ import { createLog } from '../serving/log.ts'
 import { withLog } from '../serving/log-metrics.ts'
 import { stopRequest, storeLoss } from '../serving/stop-request.ts'
 import { readTls } from '../serving/tls.ts'
+import { awaitPeers } from './await-peers.ts'
 import { serveBackups } from './backup-socket.ts'
 import { openHostKeys } from './host-keys.ts'
 import type { Peering, PeeringParts } from './peering.ts'
@@ -87,6 +88,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
     const started = await kind.start({ ...peering, ...tuning, store, wallMs, scheduler, randomBytes, observer, logger })
     try {
       for (const address of options.join) started.join(address)
+      await awaitPeers(started.roster)
       node.watch(() => started.status())
       const metrics = [node, rosterMetrics(started.roster), placementMetrics(started.sharding), started.metrics]
       const host = await started.serve({
@@ -101,7 +103,6 @@ export async function runHost(options: HostOptions, environment: Environment, ki
         tls,
         allowOrigins: options.allowOrigin,
         insecure: options.insecure,
-        requireSync: options.requireSync,
         limits: defined({ keepAliveTimeoutMs: options.keepAlive }),
       })
       announce(host.url, options, { ...kind, ...peering, ...started.status() }, environment)

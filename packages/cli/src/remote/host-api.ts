@@ -65,8 +65,8 @@ interface HostSettings {
   readonly unreachable?: string | undefined
   /** Aborts all requests that have no signal of their own. */
   readonly signal?: AbortSignal
-  /** Fail instead of warning if the host is a node that lacks the data of its cluster. */
-  readonly requireSync?: boolean
+  /** Fail instead of warning if the answer of a node may be outdated. */
+  readonly mustBeCurrent?: boolean
   readonly mapRefusal?: (refusal: HostRefusal) => Error
 }
 
@@ -138,13 +138,14 @@ export function hostApi({ url, key, advice, warnings }: HostTarget, settings: Ho
 /** Returns a function that inspects each response, and warns at most once. */
 function syncCheck(
   warnings: Output | undefined,
-  { requireSync }: HostSettings,
+  { mustBeCurrent }: HostSettings,
 ): (response: Response, url: URL) => void {
   let hasWarned = false
   return ({ headers }, { origin }) => {
     const gap = gapText(headers.get('x-sync-state'))
     if (gap === undefined || hasWarned) return
-    if (requireSync) throw new UsageError(`${origin} ${gap}`, 'Use another node, or wait until this one has synced.')
+    if (mustBeCurrent)
+      throw new UsageError(`${origin} ${gap}`, 'Use another node, or wait until this one has caught up.')
     hasWarned = true
     if (warnings !== undefined) printLine(warnings, `Warning: ${origin} ${gap}`)
   }

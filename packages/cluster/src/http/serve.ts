@@ -8,7 +8,7 @@ import {
   tokenHeaders,
   tokenWrapper,
 } from '@joinery/http'
-import { tokenLimits } from '@joinery/node'
+import { tokenLimits, withRemarks } from '@joinery/node'
 import { nodeReceipts } from '@joinery/node/internal'
 import { type Cluster, clusterRoster, runningOf } from '../cluster.ts'
 import { clusterErrors } from '../errors.ts'
@@ -56,7 +56,12 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
     asRefusal: asClusterRefusal,
     storeLost: () => cluster.storeLost,
     receipts: () => nodeReceipts(runningOf(cluster).node),
-    roster: { path: '/v1/roster', get: () => clusterRoster(cluster) },
+    roster: {
+      path: '/v1/roster',
+      get: () => clusterRoster(cluster),
+      statusPaths: ['/v1/stats', '/v1/placement'],
+      withRemarks,
+    },
     addRoutes(to) {
       const wrapper = tokenWrapper({
         tokens: () => clusterTokens(cluster),

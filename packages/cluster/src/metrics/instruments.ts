@@ -41,7 +41,7 @@ export const clusterInstruments: readonly Instrument<ClusterStats>[] = [
   ),
   define(
     'joinery_cluster_differs_seconds',
-    'How long this node has been out of sync; 0 if it is in sync.',
+    'How long this node has been out of sync, or another one unreachable; 0 if it is in sync.',
     ({ antiEntropy }) => antiEntropy.differsSeconds,
   ),
   define('joinery_cluster_causal_pending', 'Changes waiting for a missing dependency.', ({ causal }) => causal.pending),

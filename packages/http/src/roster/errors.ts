@@ -1,6 +1,6 @@
 import { type RefusalClass, refusalClass } from '../errors.ts'
 
-/** The error of `/readyz` on a node that was started with `--require-sync`. */
+/** The error of a node that has never synced, or is fenced. */
 export const syncErrors = {
   NOT_SYNCED: {
     status: 503,

@@ -1,12 +1,14 @@
 /** What the APIs of nodes, clusters and catalogs say about their roster, and about data that has not arrived. */
-import { isBehind, type SyncState } from '@joinery/sync/replication'
+import { isUnfit, type SyncState } from '@joinery/sync/replication'
+import type { MiddlewareHandler } from 'hono'
 import * as z from 'zod'
+import type { HttpEnv } from '../context.ts'
 import type { Endpoints } from '../endpoint.ts'
 import { HttpError } from '../errors.ts'
 import { addJsonEndpoint } from '../json-endpoint.ts'
 import { SyncError } from './errors.ts'
 
-/** Set on every response of a node that lacks its cluster's data, to `never-synced`, `copies-lost` or `fenced`. */
+/** Names the state of a node that may lack data, in its own responses and in those for which it has answered. */
 export const SYNC_HEADER = 'X-Sync-State'
 
 /** The roster of the node behind an API. */
@@ -15,6 +17,14 @@ export interface ServedRoster {
   readonly path: string
   /** Returns undefined while the node is not running. */
   readonly get: () => Roster | undefined
+  /** The other paths that describe the node. They can be read even while it refuses requests for data. */
+  readonly statusPaths: readonly string[]
+  /** `withRemarks` of the node's package. */
+  readonly withRemarks: (remarks: Remarks, work: () => Promise<void>) => Promise<void>
+}
+
+interface Remarks {
+  isBehind: boolean
 }
 
 interface Roster {
@@ -27,28 +37,31 @@ interface Roster {
 const NODE_BYTES_MAX = 128
 
 const rosterSchema = z.object({
-  state: z.enum(['synced', 'standalone', 'never-synced', 'copies-lost', 'fenced']),
+  state: z.enum(['synced', 'catching-up', 'standalone', 'never-synced', 'copies-lost', 'fenced']),
   nodes: z.array(z.looseObject({ node: z.string(), region: z.string(), address: z.string(), isUp: z.boolean() })),
 })
 
-/** Returns the state of a node that lacks its cluster's data, and otherwise undefined. */
-export function gapOf(roster: ServedRoster | undefined): SyncState | undefined {
-  const state = roster?.get()?.state
-  return state !== undefined && isBehind(state) ? state : undefined
+/** Returns the state for `/readyz`, unless it is `synced`. Throws `NOT_SYNCED` if the node refuses requests. */
+export function fitStateOf(served: ServedRoster): SyncState | undefined {
+  const state = served.get()?.state
+  if (state !== undefined && isUnfit(state)) throw new SyncError('NOT_SYNCED', `the state of the node is ${state}`)
+  return state === 'synced' ? undefined : state
 }
 
-export function syncRefusal(roster: ServedRoster | undefined): Error | undefined {
-  const state = gapOf(roster)
-  return state && new SyncError('NOT_SYNCED', `the state of the node is ${state}`)
+/** Refuses requests to a node that lacks its cluster's data, and marks the responses that may be outdated. */
+export function syncGuard(served: ServedRoster): MiddlewareHandler<HttpEnv> {
+  const statusPaths = new Set([served.path, ...served.statusPaths])
+  return async (c, next) => {
+    const state = served.get()?.state ?? 'synced'
+    if (state !== 'synced' && state !== 'standalone') c.header(SYNC_HEADER, state)
+    if (c.req.method !== 'GET' || !statusPaths.has(c.req.path)) fitStateOf(served)
+    const remarks: Remarks = { isBehind: false }
+    await served.withRemarks(remarks, next)
+    if (remarks.isBehind && !isUnfit(state)) c.header(SYNC_HEADER, 'catching-up')
+  }
 }
 
-/** Call this before adding the routes whose responses get the header. */
 export function addRoster<Code extends string>(to: Endpoints<Code>, served: ServedRoster): void {
-  to.app.use(async (c, next) => {
-    const state = gapOf(served)
-    if (state !== undefined) c.header(SYNC_HEADER, state)
-    await next()
-  })
   const running = (): Roster => {
     const roster = served.get()
     if (roster === undefined) throw new HttpError('SHUTTING_DOWN', 'the node is not running')

@@ -10,7 +10,7 @@ import { type ControlSocket, listenForControl, readText } from '@joinery/control
 import { limits as coreLimits, type Doc } from '@joinery/core'
 import { applyToDocument, documentValue, type Operation } from '@joinery/sync'
 import { InexactNumberError, type JsonPath, parseExactJson } from '@joinery/sync/exact-json'
-import { isBehind } from '@joinery/sync/replication'
+import { isUnfit } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
@@ -34,8 +34,6 @@ export interface NodeControlOptions {
   readonly wallMs: () => number
   /** Called on a request to leave the cluster, after the handover has finished or was skipped with `force`. */
   readonly onLeave: () => void
-  /** Refuse to read and write documents until the node has synced with its cluster. Default: false. */
-  readonly requireSync?: boolean
 }
 
 /** A listening socket through which commands control the running process. */
@@ -73,7 +71,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   const [, place = '', ...rest] = pathname.split('/')
   const acknowledge = searchParams.get('ack') === 'replicated' ? 'replicated' : 'stored'
   const after = searchParams.get('after') ?? undefined
-  if (options.requireSync && (place === 'docs' || place === 'tokens')) requireSynced(node)
+  if (place === 'docs' || place === 'tokens') requireSynced(node)
   switch (`${method} /${place}${rest.length > 0 ? '/' : ''}`) {
     case 'GET /status':
       return json({
@@ -127,8 +125,8 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
 }
 
 function requireSynced(node: JoineryNode): void {
-  if (isBehind(rosterOf(node).state))
-    throw new NodeRefusal('NOT_SYNCED', 'the node has not synced with its cluster yet')
+  const { state } = rosterOf(node)
+  if (isUnfit(state)) throw new NodeRefusal('NOT_SYNCED', `the state of the node is ${state}`)
 }
 
 function membersOf(node: JoineryNode): string[] {

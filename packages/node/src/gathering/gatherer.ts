@@ -3,6 +3,7 @@ import type { Holdings } from '@joinery/sync/placement'
 import type { Mark } from '@joinery/sync/tokens'
 import type { PlacementHost } from '../placement/placement-host.ts'
 import { placementHostOf } from '../placement/registry.ts'
+import { currentRemarks } from '../remarks.ts'
 import { TokenError, type TokenErrorCode } from '../tokens/errors.ts'
 import { hostOf, type TokenHost } from '../tokens/host.ts'
 import { TokenStep } from '../tokens/token-step.ts'
@@ -15,8 +16,8 @@ import { OwnerChoice } from './owner-choice.ts'
 import { Responder, WAIT_MS_MAX } from './responder.ts'
 import type { Answer, Failure, Gathered, Incomplete, MaybeIncomplete, Operation, View } from './types.ts'
 
-/** How long, and at what interval, owners that lack documents are asked again. They may have another placement. */
-const RETRY_MS_MAX = 3_000
+/** How long, and at what interval, owners that lack documents are asked again. They may have another placement, or be catching up. */
+const RETRY_MS_MAX = 5_000
 const RETRY_MS = 250
 
 /** An operation that all nodes have registered under one name. */
@@ -31,6 +32,7 @@ interface Job<Argument, Result> {
   readonly marks: readonly Mark[]
   readonly answers: Answer<Result>[]
   fetch: boolean
+  acceptsBehind: boolean
 }
 
 export class Gatherer {
@@ -137,10 +139,12 @@ export class Gatherer {
       marks: [...own, ...(step?.given ?? [])],
       answers: [],
       fetch: false,
+      acceptsBehind: false,
     }
     let unanswered = await this.#askOwners(job, documents, this.#candidates())
-    // Fetching is slow, so it waits until no owner has turned out to hold the document.
+    // Fetching is slow, and an owner that is behind may be wrong. Both wait until no other has answered.
     job.fetch = true
+    job.acceptsBehind = true
     const untilMs = scheduler.nowMs() + RETRY_MS_MAX
     for (let pauseMs = 0; this.#hasCandidate(unanswered) && scheduler.nowMs() < untilMs; pauseMs = RETRY_MS) {
       if (pauseMs > 0) await new Promise<void>((resolve) => scheduler.after(pauseMs, resolve))
@@ -163,6 +167,7 @@ export class Gatherer {
       marks,
       answers: [],
       fetch: false,
+      acceptsBehind: true,
     }
     const lacking = await this.#askOwner(job, documents, node)
     return lacking.length === 0 ? job.answers[0]?.result : undefined
@@ -238,11 +243,11 @@ export class Gatherer {
 
   /** Returns the documents for which the node has not run the operation. */
   async #askOwner<A, R>(job: Job<A, R>, documents: readonly string[], node: string): Promise<readonly string[]> {
-    const { procedure, argumentFor, step, fetch } = job
+    const { procedure, argumentFor, step, fetch, acceptsBehind } = job
     const marks = job.marks.filter(({ document }) => documents.includes(document) || !this.view.documents.has(document))
     const waitMs = step?.remainingMs() ?? WAIT_MS_MAX
     const argument = argumentFor(documents)
-    const request = { operation: procedure.name, documents, argument, fetch, marks, waitMs }
+    const request = { operation: procedure.name, documents, argument, fetch, acceptsBehind, marks, waitMs }
     let response: Response | undefined
     try {
       response = await this.#send(node, procedure.kind, request)
@@ -265,6 +270,7 @@ export class Gatherer {
     if (outcome === 'declined') return undefined
     const response = outcome === 'silent' ? undefined : decodeResponse(outcome)
     if (response === undefined && kind === 'command') throw this.#unconfirmed(node)
+    currentRemarks().isBehind ||= response?.remarks?.isBehind === true
     if (response?.failure !== undefined) throw this.#errorOf(response.failure)
     this.#losses.heard(node, response?.lostShards)
     return response

@@ -1,5 +1,6 @@
 /** The requests and responses between hosts, specified in docs/protocol/placement.md. */
 import type { Mark } from '@joinery/sync/tokens'
+import type { Remarks } from '../remarks.ts'
 import type { Failure } from './types.ts'
 
 export interface Request {
@@ -8,6 +9,8 @@ export interface Request {
   readonly argument: unknown
   /** Whether to fetch owned documents that have not arrived yet. */
   readonly fetch: boolean
+  /** Whether an owner may answer that is still catching up, unless it knows of a current one. */
+  readonly acceptsBehind: boolean
   /** The states to wait for, and for how long. */
   readonly marks: readonly Mark[]
   readonly waitMs: number
@@ -18,6 +21,7 @@ export interface Response {
   readonly lacking: readonly string[]
   readonly result?: unknown
   readonly failure?: Failure
+  readonly remarks?: Remarks
   /** The number of shards that the node has lost with a former store, if any. */
   readonly lostShards?: number | undefined
 }

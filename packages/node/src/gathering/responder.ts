@@ -1,5 +1,6 @@
 /** The owner's side: runs an operation once this node holds its documents, and has the changes of its token. */
 import type { Forwarded, Holdings } from '@joinery/sync/placement'
+import { currentRemarks, type Remarks, withRemarks } from '../remarks.ts'
 import { lossesOf } from '../roster/roster-host.ts'
 import { TokenError } from '../tokens/errors.ts'
 import type { TokenHost } from '../tokens/host.ts'
@@ -29,22 +30,26 @@ export class Responder {
     if (request === undefined || this.operations.get(request.operation)?.kind !== kind) return undefined
     if (!request.documents.every((document) => this.#view.documents.has(document))) return undefined
     const lostShards = () => lossesOf(this.#host.node).get(this.#host.parts.options.node)
-    return await this.respond(from, request).then(
-      (response) => encode({ ...response, lostShards: lostShards() }),
+    const remarks: Remarks = { isBehind: false }
+    return await withRemarks(remarks, () => this.respond(from, request)).then(
+      (response) => encode({ ...response, remarks, lostShards: lostShards() }),
       (error: unknown) =>
         // Another owner can answer for a node that is stopping.
         kind === 'query' && codeOf(error) === 'NODE_STOPPED'
           ? undefined
-          : encode({ lacking: [], failure: failureOf(error) }),
+          : encode({ lacking: [], remarks, failure: failureOf(error) }),
     )
   }
 
   /** Throws the errors of the operation, and `TokenError` before it has run. */
   async respond(from: string, request: Request): Promise<Response> {
     const operation = this.operations.get(request.operation) as Operation<unknown>
-    const holds = (document: string): boolean =>
-      this.#host.node.storeLost === undefined && this.#holdings.has(document, from)
-    if (request.fetch) await this.#fetch(request.documents.filter((document) => !holds(document)))
+    const holds = (document: string): boolean => {
+      const standing = this.#holdings.standingOf(document)
+      const isFit = standing === 'current' || (standing === 'best' && request.acceptsBehind)
+      return isFit && this.#host.node.storeLost === undefined && this.#holdings.has(document, from)
+    }
+    if (request.fetch) await this.#fetch(request.documents.filter((document) => !this.#holdings.has(document, from)))
     if (request.marks.length > 0 || request.documents.some(this.#view.isStale)) {
       await this.#catchUp(request.documents.filter(holds), request)
     }
@@ -53,6 +58,7 @@ export class Responder {
       ;(holds(document) && !this.#view.isStale(document) ? held : lacking).push(document)
     }
     if (held.length === 0) return { lacking }
+    currentRemarks().isBehind ||= held.some((document) => this.#holdings.standingOf(document) !== 'current')
     const running = operation.run(request.argument, held)
     if (!(running instanceof Promise)) return { lacking, result: running }
     const hasMoved = (): boolean => operation.kind === 'query' && !held.every(holds)

@@ -1,5 +1,4 @@
 /** Metrics of the roster. The table in `docs/reference/metrics.md` is generated from them. */
-import { isBehind } from '@joinery/sync/replication'
 import { Gauge, Registry } from 'prom-client'
 import type { NodeRoster, RosterStatus } from '../roster/types.ts'
 import type { NodeMetrics } from './metrics.ts'
@@ -7,8 +6,8 @@ import type { NodeMetrics } from './metrics.ts'
 const gauges: readonly [name: string, help: string, read: (status: RosterStatus) => number][] = [
   [
     'joinery_node_unsynced',
-    'Whether this node has yet to receive the data of its cluster for the first time (1 or 0).',
-    ({ state }) => Number(isBehind(state)),
+    'Whether this node has yet to catch up with its cluster since it started, or is fenced (1 or 0).',
+    ({ state }) => Number(state !== 'synced' && state !== 'standalone'),
   ],
   [
     'joinery_node_roster_nodes_down',
@@ -17,8 +16,8 @@ const gauges: readonly [name: string, help: string, read: (status: RosterStatus)
   ],
   [
     'joinery_node_shards_lost',
-    'Shards whose only complete copy was in a store that was replaced, until the loss is accepted.',
-    ({ nodes }) => nodes.reduce((sum, { lostShards }) => sum + lostShards, 0),
+    'Shards whose only complete copy was in a store that was replaced, until the loss is accepted. With several such stores, the largest loss.',
+    ({ nodes }) => Math.max(0, ...nodes.map(({ lostShards }) => lostShards)),
   ],
 ]
 

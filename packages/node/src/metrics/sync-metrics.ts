@@ -2,11 +2,9 @@
 import type { Output } from '@joinery/sync/replication'
 import { Counter, Gauge, Histogram, type Registry } from 'prom-client'
 import type { NodeStatus } from '../types.ts'
-import { Partitions } from './partitions.ts'
 
 export class SyncMetrics {
   readonly #registers: Registry[]
-  readonly #partitions = new Partitions()
   readonly #partitionSeconds: Histogram
   readonly #convergenceSeconds: Histogram
 
@@ -27,10 +25,8 @@ export class SyncMetrics {
   }
 
   output(output: Output): void {
-    if (output.type === 'member') {
-      const seconds = this.#partitions.update(output.node, output.state, performance.now())
-      if (seconds !== undefined) this.#partitionSeconds.observe(seconds)
-    } else if (output.type === 'changed') {
+    if (output.type === 'returned') this.#partitionSeconds.observe(output.downMs / 1000)
+    else if (output.type === 'changed') {
       for (const { timeMicros } of output.headers) {
         // Seeds carry the fixed time 1, not the time at which they were made.
         if (timeMicros > 1) this.#convergenceSeconds.observe(Math.max(0, Date.now() - timeMicros / 1000) / 1000)
@@ -39,13 +35,12 @@ export class SyncMetrics {
   }
 
   watch(status: () => NodeStatus): void {
-    const partitions = this.#partitions
     new Gauge({
       name: 'joinery_node_partition_seconds',
-      help: 'The longest time for which a member is currently unreachable; 0 if all are reachable.',
+      help: 'The longest time for which a node of the roster is currently unreachable; 0 if all are reachable.',
       registers: this.#registers,
       collect() {
-        this.set(partitions.longestSeconds(status().members, performance.now()))
+        this.set(status().replication.outageMs / 1000)
       },
     })
     new Counter({

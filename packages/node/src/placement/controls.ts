@@ -1,13 +1,8 @@
 /** Implements `NodePlacement`. */
-import {
-  type Listing,
-  type PlacedEngine,
-  type PlacementChange,
-  type PlacementPlan,
-  type PlacementRule,
-} from '@joinery/sync/placement'
+import type { Listing, PlacedEngine, PlacementChange, PlacementPlan, PlacementRule } from '@joinery/sync/placement'
 import { checkDocumentName } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
+import { currentRemarks } from '../remarks.ts'
 import type { Dropper } from './dropper.ts'
 import type { NodePlacement, NodePlacementStatus } from './types.ts'
 
@@ -59,11 +54,12 @@ export class Controls implements NodePlacement {
     }, false)
     const listing = this.#listings.get(asked) as Listing
     this.#listings.delete(asked)
+    currentRemarks().isBehind ||= listing.isBehind === true
     return listing
   }
 
-  listed({ ticket, documents, unanswered }: Listing & { readonly ticket: number }): void {
-    this.#listings.set(ticket, { documents, unanswered })
+  listed({ ticket, documents, unanswered, isBehind }: Listing & { readonly ticket: number }): void {
+    this.#listings.set(ticket, { documents, unanswered, ...(isBehind && { isBehind }) })
     this.#node.outcomes.admitted(ticket, [])
   }
 

@@ -6,6 +6,7 @@ import { checkDocumentName } from '../current-incarnations.ts'
 import { NodeError } from '../errors.ts'
 import type { NodeParts } from '../node-parts.ts'
 import type { OnAdmitted } from '../outcomes.ts'
+import { currentRemarks } from '../remarks.ts'
 
 export class RoutedDocuments {
   readonly #node: NodeParts
@@ -60,8 +61,16 @@ export class RoutedDocuments {
 
   async #access(document: string, access: Access, onAdmitted?: OnAdmitted): Promise<readonly ChangeHeader[]> {
     const isWrite = access.kind !== 'read'
+    const remarks = currentRemarks()
+    const onBehind = (): void => {
+      remarks.isBehind = true
+    }
     try {
-      return await this.#node.ask((ticket) => ({ type: 'access', ticket, document, access }), isWrite, onAdmitted)
+      return await this.#node.ask(
+        (ticket) => ({ type: 'access', ticket, document, access, onBehind }),
+        isWrite,
+        onAdmitted,
+      )
     } catch (cause) {
       if (!(cause instanceof PlacementError) || cause.code !== 'PLACEMENT_MISSING') throw cause
       throw new NodeError('NODE_DOCUMENT_MISSING', `there is no document ${JSON.stringify(document)}`, { cause })

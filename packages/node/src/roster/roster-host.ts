@@ -2,6 +2,7 @@
 import {
   type DurableRoster,
   durableRosterOf,
+  type MemberNews,
   type NodeEngine,
   type RosterEntry,
   type SyncState,
@@ -13,6 +14,8 @@ import { Saver } from '../saver.ts'
 import type { JoineryNode } from '../types.ts'
 import { StoredRoster } from './stored-roster.ts'
 import type { NodeRoster, RosterStatus } from './types.ts'
+
+const POLL_MS = 20
 
 const rosters: WeakMap<JoineryNode, RosterHost> = new WeakMap()
 
@@ -44,7 +47,8 @@ export class RosterHost implements NodeRoster {
   private constructor(node: NodeParts, stored: StoredRoster) {
     this.#node = node
     this.#stored = stored
-    this.saver = new Saver(node.options, () => stored.save(this.#roster.entries))
+    // A restored store must stay recognizable after another restart, or it could pass a fence as a new one.
+    this.saver = new Saver(node.options, () => stored.save(this.#roster.isRestored ? [] : this.#roster.entries))
   }
 
   engineOptions(address: string): RosterSettings {
@@ -93,6 +97,8 @@ export class RosterHost implements NodeRoster {
     const up = new Set(
       this.#engine.members().flatMap(({ node, state }) => (state === 'alive' || state === 'suspect' ? node : [])),
     )
+    const { contacts } = this.#roster
+    const matchOf = (ms: number | undefined) => ms !== undefined && { matchedSecondsAgo: ms / 1000 }
     const nodes = this.#roster.entries
       .filter(({ hasLeft }) => !hasLeft)
       .map(({ node, region, address, storeId, state, generation, lostShards }) => ({
@@ -103,8 +109,30 @@ export class RosterHost implements NodeRoster {
         storesReplaced: generation,
         lostShards,
         isUp: up.has(node),
+        downSeconds: contacts.downMs(node) / 1000,
+        ...matchOf(contacts.sinceMatchMs(node)),
       }))
     return { state: this.state, nodes: nodes.sort((a, b) => (a.node < b.node ? -1 : 1)) }
+  }
+
+  /** Returns the members, and as dead ones the nodes of the roster that have not been heard of since the start. */
+  members(): MemberNews[] {
+    const members = this.#engine.members()
+    const known = new Set(members.map(({ node }) => node))
+    const silent = this.#roster.others.filter(({ node }) => !known.has(node))
+    return [
+      ...members,
+      ...silent.map(({ node, region, address }) => ({ node, region, address, incarnation: 0, state: 'dead' as const })),
+    ]
+  }
+
+  async caughtUp(timeoutMs: number): Promise<boolean> {
+    const { scheduler } = this.#node.options
+    const untilMs = scheduler.nowMs() + timeoutMs
+    const isCurrent = (): boolean => this.state === 'synced' || this.state === 'standalone'
+    while (!isCurrent() && this.state !== 'fenced' && scheduler.nowMs() < untilMs)
+      await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve))
+    return isCurrent()
   }
 
   losses(): Map<string, number> {

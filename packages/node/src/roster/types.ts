@@ -19,6 +19,10 @@ export interface RosterNode {
   readonly lostShards: number
   /** Whether the node is believed to be running. */
   readonly isUp: boolean
+  /** For how long the node has been unreachable, counted from this node's start at the earliest. 0 in the first 10 s. */
+  readonly downSeconds: number
+  /** When this node last found that it had all of that node's data. Absent if it has not since it started. */
+  readonly matchedSecondsAgo?: number
 }
 
 /** The roster as one node sees it. */
@@ -35,6 +39,8 @@ export interface NodeRoster {
   readonly state: SyncState
   /** Returns the state and all nodes. */
   status(): RosterStatus
+  /** Resolves to true once the state is `synced` or `standalone`, or to false if that takes longer than `timeoutMs`. */
+  caughtUp(timeoutMs: number): Promise<boolean>
   /**
    * Removes a node that will not return from the rosters of all nodes. It is added again if it connects. Resolves when
    * that is durable on this node. Rejects with `NODE_REQUEST_INVALID` if the node is unknown or connected.

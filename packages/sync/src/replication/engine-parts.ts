@@ -11,6 +11,7 @@ import type { Pusher } from './gossip/pusher.ts'
 import type { Receiver } from './gossip/receiver.ts'
 import type { Membership } from './membership/membership.ts'
 import type { PeerChoice } from './membership/peer-choice.ts'
+import type { NodeId } from './messages/messages.ts'
 
 /** An engine component with timers. */
 export interface Timed {
@@ -31,6 +32,8 @@ export interface EngineParts {
   readonly transfers: Transfers
   readonly repair: Repair
   readonly figures: ComparisonFigures
+  /** Starts a comparison of the common documents. */
+  readonly compare: (peer: NodeId) => void
   /** The components that are woken after each input. A feature may add its own. */
   readonly timed: Timed[]
   /** Runs a task as if it were an input: advances the time before it, and runs the due timers after it. */

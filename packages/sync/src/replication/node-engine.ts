@@ -20,7 +20,7 @@ import { RenamePolicy } from './forks/rename/rename-policy.ts'
 import { BlockedPushes } from './gossip/blocked-pushes.ts'
 import { Pusher } from './gossip/pusher.ts'
 import { Receiver } from './gossip/receiver.ts'
-import { hashText } from './hash64.ts'
+import { type Hash64, hashText, sameHash } from './hash64.ts'
 import { fixedMembership } from './membership/fixed-membership.ts'
 import type { Membership } from './membership/membership.ts'
 import { PeerChoice } from './membership/peer-choice.ts'
@@ -87,11 +87,11 @@ export class NodeEngine {
     ack: (from, { pushes }) => this.#pusher.confirmed(from, pushes),
     digest: (from, message) => {
       this.#rounds.receive(from, message)
-      this.#roster?.compared(from, message.root, message.count)
+      this.#compared(from, message.root)
     },
     equal: (from, message) => {
       this.#rounds.equal(message)
-      this.#roster?.compared(from, message.root)
+      this.#compared(from, message.root)
     },
     more: (from, message) => this.#rounds.more(from, message),
     frontiers: (from, message) => this.#repair.receive(from, message),
@@ -144,10 +144,7 @@ export class NodeEngine {
         this.#pusher.add(news)
         this.#rounds.news()
       },
-      repaired: (from) => {
-        this.#rounds.interval.reset()
-        this.#roster?.repaired(from)
-      },
+      repaired: () => this.#rounds.interval.reset(),
       more: (from, replicas) => this.#repair.sendFrontiers(from, replicas),
       partner: (key) => choice.partnerFor(key),
       isForeign: (node) => choice.isForeign(node),
@@ -171,9 +168,7 @@ export class NodeEngine {
   #keepRoster(): DurableRoster | undefined {
     const { durableRoster: options } = this.#context.options
     if (options === undefined) return undefined
-    const compare = (peer: NodeId): void => this.#rounds.begin(peer)
-    const parts = { index: this.#documents.index, membership: this.#membership, compare }
-    const roster = new DurableRoster(this.#context, options, parts)
+    const roster = new DurableRoster(this.#context, options, this.#membership)
     this.#timed.push(roster)
     return roster
   }
@@ -192,6 +187,7 @@ export class NodeEngine {
       transfers: this.#transfers,
       repair: this.#repair,
       figures: this.#rounds.figures,
+      compare: (peer) => this.#rounds.begin(peer),
       timed: this.#timed,
       run: (nowMs, task) => this.#run(nowMs, task),
     })
@@ -267,6 +263,8 @@ export class NodeEngine {
     let blocked = 0
     for (const replica of index.all()) blocked += replica.blocked.size
     const { plain, deflated } = this.#context.codec.measured
+    const antiEntropy = this.#rounds.figures.figures(this.#context.nowMs)
+    const outageMs = this.#roster?.contacts.longestDownMs ?? 0
     return {
       lives: index.count,
       digest: hashText(index.common.root),
@@ -275,7 +273,8 @@ export class NodeEngine {
       early: blocked,
       ...this.#receiver.counted,
       ...this.#pusher.counted,
-      antiEntropy: this.#rounds.figures.figures(this.#context.nowMs),
+      antiEntropy: { ...antiEntropy, differsMs: Math.max(antiEntropy.differsMs, outageMs) },
+      outageMs,
       plainBytes: plain,
       deflatedBytes: deflated,
     }
@@ -288,6 +287,10 @@ export class NodeEngine {
     this.#scrub.start()
     this.#membership.start()
     this.#roster?.start(stored.length > 0)
+  }
+
+  #compared(peer: NodeId, root: Hash64): void {
+    if (sameHash(root, this.#documents.index.common.root)) this.#roster?.contacts.matched(peer)
   }
 
   #damaged(key: IncarnationKey): void {

@@ -26,6 +26,8 @@ export interface NodeStatus {
   readonly repeated: number
   /** Statistics of the periodic comparisons with peers. */
   readonly antiEntropy: AntiEntropyFigures
+  /** The longest time for which a node of the roster has been unreachable, or 0. It counts as a difference. */
+  readonly outageMs: number
   /** Total size of the messages that were compressed, before and after compression. */
   readonly plainBytes: number
   /** The size after compression of the messages that `plainBytes` counts. */

@@ -136,6 +136,8 @@ export type Output =
   | { readonly type: 'repaired'; readonly life: IncarnationKey }
   /** A node's presence changed. `state` is undefined if it was not renewed in time. */
   | { readonly type: 'presence'; readonly node: NodeId; readonly state: Uint8Array | undefined }
+  /** A node of the roster is reachable again after an outage. */
+  | { readonly type: 'returned'; readonly node: NodeId; readonly downMs: number }
   /** The state or address of a member changed. */
   | { readonly type: 'member'; readonly node: NodeId; readonly state: MemberState; readonly address: string }
 

@@ -23,7 +23,7 @@ export async function exportEntries(
 ): Promise<void> {
   const write = writers[formatOf(format, file)]
   requireNew(file)
-  const items = itemsOf(hostApi(target), { type })
+  const items = itemsOf(hostApi(target, { mustBeCurrent: true }), { type })
   const sink = openSink({ path: file, gzip: false }, stdout)
   try {
     for await (const text of write(items)) await sink.write(Buffer.from(text))

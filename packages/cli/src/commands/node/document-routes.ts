@@ -1,6 +1,6 @@
 /** `joinery node start --http-documents`: the routes of the sync server for the documents of a node. */
-import { type Api, type Endpoints, syncRefusal, tokenHeaders, tokenWrapper } from '@joinery/http'
-import { type JoineryNode, rosterOf, tokenLimits } from '@joinery/node'
+import { type Api, type Endpoints, tokenHeaders, tokenWrapper } from '@joinery/http'
+import { type JoineryNode, tokenLimits } from '@joinery/node'
 import { requestTokens, servedDocuments } from '@joinery/node/internal'
 import { addReplicaRoutes, replicaApi } from '@joinery/server/replicas'
 import type { Scheduler } from '@joinery/sync'
@@ -9,17 +9,12 @@ interface DocumentParts {
   readonly node: JoineryNode
   readonly scheduler: Scheduler
   readonly wallMs: () => number
-  readonly requireSync?: boolean | undefined
 }
 
 /** Extends the API of a node. */
-export function withDocuments(api: Api<never>, { node, requireSync, ...clocks }: DocumentParts): Api<never> {
+export function withDocuments(api: Api<never>, { node, ...clocks }: DocumentParts): Api<never> {
   const tokens = requestTokens(node)
-  const hostFor = (context: object | undefined) => {
-    const refusal = requireSync ? syncRefusal({ path: '', get: () => rosterOf(node) }) : undefined
-    if (refusal !== undefined) throw refusal
-    return servedDocuments(node, context)
-  }
+  const hostFor = (context: object | undefined) => servedDocuments(node, context)
   const addRoutes = (to: Endpoints<never>): void => {
     const wrapper = tokenWrapper({ tokens: () => tokens, scopeOf: () => undefined, limits: tokenLimits, load: to.load })
     addReplicaRoutes({ ...to, wrapper }, { ...clocks, node: node.status().node, hostFor })

@@ -9,7 +9,7 @@ import {
   type ServeApiOptions,
   serveApi,
 } from '@joinery/http'
-import { type JoineryNode, placementOf, rosterOf } from '@joinery/node'
+import { type JoineryNode, placementOf, rosterOf, withRemarks } from '@joinery/node'
 import { nodeReceipts } from '@joinery/node/internal'
 import type { Scheduler, Store } from '@joinery/sync'
 import { z } from 'zod'
@@ -29,7 +29,7 @@ export interface ConsoleOptions extends TlsOptions {
   readonly insecure: boolean
 }
 
-interface ConsoleParts extends Pick<ServeApiOptions, 'logger' | 'metrics' | 'scheduler' | 'requireSync'> {
+interface ConsoleParts extends Pick<ServeApiOptions, 'logger' | 'metrics' | 'scheduler'> {
   readonly node: JoineryNode
   readonly store: Store
 }
@@ -54,7 +54,7 @@ export async function serveConsole(
   const api = consoleApi(node, scheduler)
   if (!options.httpDocuments) return await serveApi(serving, api)
   const { withDocuments } = await import('./document-routes.ts')
-  return await serveApi(serving, withDocuments(api, { node, scheduler, wallMs: nowMs, requireSync: parts.requireSync }))
+  return await serveApi(serving, withDocuments(api, { node, scheduler, wallMs: nowMs }))
 }
 
 function consoleApi(node: JoineryNode, scheduler: Scheduler): Api<never> {
@@ -70,7 +70,7 @@ function consoleApi(node: JoineryNode, scheduler: Scheduler): Api<never> {
     asRefusal,
     storeLost: () => node.storeLost ?? node.storeFull,
     receipts: () => nodeReceipts(node),
-    roster: { path: '/v1/roster', get: () => rosterOf(node) },
+    roster: { path: '/v1/roster', get: () => rosterOf(node), statusPaths: [STATUS, WATCH], withRemarks },
     addRoutes(to) {
       addJsonEndpoint(to, `GET ${STATUS}`, {
         operationId: 'getPlacement',

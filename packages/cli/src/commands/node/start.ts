@@ -19,6 +19,7 @@ import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { tryListening } from '@joinery/transport/tcp'
+import { awaitPeers } from '../../nodes/await-peers.ts'
 import { serveBackups } from '../../nodes/backup-socket.ts'
 import { openOrRebuild } from '../../nodes/damaged.ts'
 import { peeringOf } from '../../nodes/peering.ts'
@@ -79,11 +80,12 @@ export async function startCommand(options: StartOptions, environment: Environme
       tombstoneMetrics(tombstonesOf(node)),
     ]
     const text = async (): Promise<string> => (await Promise.all(all.map((each) => each.text()))).join('')
-    const served = { node, logger, metrics: { text }, requireSync: options.requireSync === true }
+    const served = { node, logger, metrics: { text } }
     let socket: NodeControl
     let host: RunningHost | undefined
     try {
       for (const address of options.join) node.join(address)
+      await awaitPeers(rosterOf(node))
       if (options.http !== undefined) {
         const { serveConsole } = await import('./serve-console.ts')
         host = await serveConsole({ ...options, http: options.http }, { ...served, store, scheduler }, environment)

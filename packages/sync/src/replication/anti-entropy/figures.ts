@@ -12,7 +12,7 @@ export interface AntiEntropyFigures {
   readonly syncs: number
   /** Total time spent resolving differences, each from its detection until a comparison finds no difference. */
   readonly syncMs: number
-  /** How long the current difference has been unresolved; 0 if there is none. */
+  /** How long the current difference has been unresolved, or a node unreachable; 0 if neither is the case. */
   readonly differsMs: number
 }
 

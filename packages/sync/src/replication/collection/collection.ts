@@ -95,12 +95,13 @@ export class Collection {
   /** A node may enter an epoch if it has promised to, or has never had any of a cluster's documents. */
   #follow(by: NodeId, epoch: number): void {
     const { parts, outputs } = this.#site
-    const isNew = parts.roster?.entries.every(({ state }) => state !== 'synced')
+    const { roster } = parts
+    const isNew = roster?.isRestored === false && roster.entries.every(({ state }) => state !== 'synced')
     if (isNew || epoch === this.#epochs.promised) this.#enter(epoch)
     else if (!this.#epochs.isStoring) {
       if (this.#missed === undefined) outputs.push({ type: 'fenced', by })
       this.#missed = { by, epoch }
-      parts.roster?.setFencedBy(by)
+      roster?.setFencedBy(by)
     }
   }
 

@@ -70,8 +70,9 @@ export class Coordinator {
     const members = membersOf(site)
     const down = members.filter((node) => node !== site.options.node && !site.isUp(node))
     const candidates = documents.flatMap((document) => candidateOf(site, document))
-    // A node that has never synced may not know all members.
-    const isInformed = site.parts.roster?.state === 'synced' || site.parts.roster?.state === 'standalone'
+    // Any other node may not know all members.
+    const { roster } = site.parts
+    const isInformed = roster?.state === 'synced' || (roster?.state === 'standalone' && !roster.isRestored)
     if (candidates.length === 0) this.#finish()
     else if (down.length > 0 || !isInformed) this.#retry(documents, down)
     else this.#collectVotes({ epoch: this.#nextEpoch(), members, documents }, candidates)

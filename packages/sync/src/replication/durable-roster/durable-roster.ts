@@ -1,18 +1,19 @@
 /** All nodes that have ever belonged to the cluster, and whether this one has their data. See DESIGN.md. */
 import type { Context } from '../context.ts'
-import type { DocumentIndex } from '../documents/document-index.ts'
-import { type Hash64, hashText, sameHash } from '../hash64.ts'
+import { hashText, sameHash } from '../hash64.ts'
 import type { Membership } from '../membership/membership.ts'
 import type { MemberNews, NodeId, RosterEntry, RosterMessage } from '../messages/messages.ts'
 import type { RosterOptions } from '../ports.ts'
+import { Contacts } from './contacts.ts'
 import { Entries, isOtherStore, isPlausible } from './entries.ts'
 import { Exchange } from './exchange.ts'
-import { FirstSync } from './first-sync.ts'
 
 /** Tells whether a node's data can be taken for that of its cluster. */
 export type SyncState =
-  /** The node has caught up with its cluster at least once, or has founded it. It may have fallen behind since. */
+  /** The node has caught up with its cluster since it started, or has founded it. */
   | 'synced'
+  /** The node has synced before, but may lack what was written while it was not running. */
+  | 'catching-up'
   /** The node knows of no cluster that has other data. */
   | 'standalone'
   /** The node belongs to a cluster whose data it has not received yet. */
@@ -22,8 +23,8 @@ export type SyncState =
   /** The cluster has removed tombstones without this node, and so no longer replicates with it. */
   | 'fenced'
 
-/** Whether a node in this state may lack any of its cluster's data. */
-export function isBehind(state: SyncState): boolean {
+/** Whether a node in this state must refuse reads and writes: it may lack any data, or cannot replicate its own. */
+export function isUnfit(state: SyncState): boolean {
   return state === 'never-synced' || state === 'copies-lost' || state === 'fenced'
 }
 
@@ -38,42 +39,38 @@ const UNDESCRIBED = {
 
 type Address = Pick<MemberNews, 'node' | 'region' | 'address'>
 
-interface RosterParts {
-  readonly index: DocumentIndex
-  readonly membership: Membership
-  /** Starts an anti-entropy comparison. */
-  readonly compare: (peer: NodeId) => void
-}
-
 export class DurableRoster {
+  readonly contacts: Contacts
   readonly #context: Context
   readonly #options: RosterOptions
-  readonly #parts: RosterParts
+  readonly #membership: Membership
   readonly #entries: Entries
   readonly #exchange: Exchange
-  readonly #firstSync: FirstSync
   /** Whether this node has been fetching the data of a former store since it started. */
   wasReplaced = false
+  /** Whether some shard of this node has yet to match a peer's since the start. `CatchUp` ends that. */
+  isCatchingUp = true
+  #startedWithoutRoster = false
   #fencedBy: NodeId | undefined
+  #onChange: (() => void) | undefined
 
-  constructor(context: Context, options: RosterOptions, parts: RosterParts) {
+  constructor(context: Context, options: RosterOptions, membership: Membership) {
     this.#context = context
     this.#options = options
-    this.#parts = parts
+    this.#membership = membership
+    this.contacts = new Contacts(context)
     this.#entries = new Entries(context)
-    this.#exchange = new Exchange(context, this.#entries, parts.membership)
-    this.#firstSync = new FirstSync(context, parts.compare)
+    this.#exchange = new Exchange(context, this.#entries, membership)
   }
 
   get dueMs(): number {
-    return Math.min(this.#exchange.dueMs, this.#firstSync.dueMs)
+    return this.#exchange.dueMs
   }
 
   wake(): void {
     const { state } = this.#own
     if (state !== 'synced' && state !== this.#unsynced) this.#describe({ state: this.#unsynced })
     this.#exchange.wake()
-    this.#firstSync.wake()
   }
 
   /** All entries, including this node's and those of nodes that have left. */
@@ -85,6 +82,11 @@ export class DurableRoster {
     return this.#entries.get(node)
   }
 
+  /** Sets the function that is called whenever an entry changes. */
+  watch(onChange: () => void): void {
+    this.#onChange = onChange
+  }
+
   /** Records that a node has removed tombstones without this one. */
   setFencedBy(node: NodeId | undefined): void {
     this.#fencedBy = node
@@ -93,24 +95,30 @@ export class DurableRoster {
   /** A stranger that has removed tombstones by itself must not make a whole cluster unready. */
   get #isFenced(): boolean {
     if (this.#fencedBy === undefined) return false
-    const isMember = this.#others().some(({ node, state }) => node === this.#fencedBy && state !== 'unknown')
-    return (
-      isMember ||
-      !this.#others().some(({ node, state }) => state !== 'unknown' && this.#parts.membership.roster.has(node))
-    )
+    const isMember = this.others.some(({ node, state }) => node === this.#fencedBy && state !== 'unknown')
+    return isMember || !this.others.some(({ node, state }) => state !== 'unknown' && this.#membership.roster.has(node))
+  }
+
+  /** Whether this node has synced at some time with its present store. */
+  get hasSynced(): boolean {
+    return this.#own.state === 'synced'
+  }
+
+  /** Whether the store has documents that no roster accounts for, as a restored one has, and has not synced since. */
+  get isRestored(): boolean {
+    return this.#startedWithoutRoster && !this.hasSynced
   }
 
   get state(): SyncState {
     if (this.#isFenced) return 'fenced'
-    if (this.#own.state === 'synced') return 'synced'
+    if (this.hasSynced) return this.isCatchingUp ? 'catching-up' : 'synced'
     const joins = this.#options.joins()
-    const others = this.#others()
+    const others = this.others
     const isJoined = joins === 'pending' || others.some(({ state }) => state === 'synced' || joins === 'reached')
     if (!isJoined) return 'standalone'
     return this.#own.generation > 0 ? 'copies-lost' : 'never-synced'
   }
 
-  /** @param hasData whether the store has documents. Without a roster, it is from a backup or an older version. */
   start(hasData: boolean): void {
     const { node, region, address = '' } = this.#context.options
     const { entries, storeId } = this.#options
@@ -118,10 +126,12 @@ export class DurableRoster {
     const own = stored?.storeId === storeId ? stored : undefined
     // A copy of the store, or a node that has left, must not dial the cluster by itself.
     if (own !== undefined) for (const entry of own.hasLeft ? [own] : [own, ...entries]) this.#entries.set(entry)
-    const state = (stored ? stored.state === 'synced' : hasData) ? 'synced' : this.#unsynced
+    this.#startedWithoutRoster = own === undefined && hasData
+    const state = own?.state === 'synced' ? 'synced' : this.#unsynced
     if (own === undefined) this.#set({ ...UNDESCRIBED, node, region, address, storeId, state, revision: 1 })
     else this.#describe({ region, address, state, hasLeft: false })
     this.wasReplaced = state !== 'synced' && this.#own.generation > 0
+    for (const entry of this.others) this.#expect(entry)
     this.#exchange.start()
   }
 
@@ -146,6 +156,8 @@ export class DurableRoster {
   memberChanged({ node, region, address, state }: MemberNews): void {
     if (state === 'left') this.forget(node)
     else if (this.#entries.get(node) === undefined) this.#set({ ...UNDESCRIBED, node, region, address })
+    if (state === 'alive') this.contacts.found(node)
+    else if (this.#entries.get(node)?.hasLeft === false) this.contacts.lost(node)
   }
 
   /** Records that another node has left. If it still runs, it contradicts that. */
@@ -174,52 +186,36 @@ export class DurableRoster {
   receive(from: NodeId, { digest, wantsReply, entries }: RosterMessage): void {
     const own = this.#own
     for (const entry of entries) this.#take(entry)
-    if (own.state !== 'synced') this.#describe({ state: this.#isFounder() ? 'synced' : this.#unsynced })
+    if (own.state !== 'synced') this.#found()
     if ((wantsReply || own !== this.#own) && !sameHash(digest, this.#entries.digest)) this.#exchange.send(from, false)
-    if (this.#own.state !== 'synced') this.#firstSync.compareSoon(from)
     this.#meet(from)
   }
 
-  /** Takes a peer's digest of the common documents. `count` is absent from the confirmation of an equal digest. */
-  compared(peer: NodeId, root: Hash64, count?: number): void {
-    if (this.#own.state === 'synced') return
-    const { common } = this.#parts.index
-    const isEqual = sameHash(root, common.root)
-    const isSynced = this.#isSource(peer)
-      ? isEqual || (count !== undefined && this.#firstSync.isCaughtUp(common.count, count))
-      : isEqual && this.#options.joins() === 'reached' && this.#areAllOthers(['new'])
-    if (!isSynced) return
+  /** Records that this node has all common documents that a peer had. Two empty nodes can only found a cluster. */
+  received(peer: NodeId): void {
+    if (this.hasSynced) return
+    const isSource = this.#entries.get(peer)?.state === 'synced'
+    if (!isSource && !(this.#options.joins() === 'reached' && this.#areAllOthers(['new']))) return
     this.#describe({ state: 'synced' })
     this.#exchange.announce(peer)
   }
 
-  repaired(by: NodeId): void {
-    if (this.#own.state !== 'synced' && by !== this.#own.node) this.#firstSync.repaired(by)
-  }
-
-  /** Whether a peer has the data of the cluster. Asks one that has not described itself. */
-  #isSource(peer: NodeId): boolean {
-    const state = this.#entries.get(peer)?.state
-    if (state === 'unknown') this.#exchange.announce(peer)
-    return state === 'synced'
-  }
-
   /** A node that others join, and that has joined none, founds the cluster unless one of them has synced before. */
-  #isFounder(): boolean {
-    return this.#options.joins() === 'none' && this.#areAllOthers(['joining', 'new'])
+  #found(): void {
+    const isFounder = this.#options.joins() === 'none' && this.#areAllOthers(['joining', 'new'])
+    this.#describe({ state: isFounder ? 'synced' : this.#unsynced })
+    if (isFounder && !this.#startedWithoutRoster) this.isCatchingUp = false
   }
 
   /** Disregards nodes that are down and never described themselves. */
   #areAllOthers(states: readonly RosterEntry['state'][]): boolean {
-    const others = this.#others().filter(
-      ({ node, state }) => state !== 'unknown' || this.#parts.membership.roster.has(node),
-    )
+    const others = this.others.filter(({ node, state }) => state !== 'unknown' || this.#membership.roster.has(node))
     return others.length > 0 && others.every(({ state }) => states.includes(state))
   }
 
   #meet(node: NodeId): void {
     const entry = this.#entries.get(node)
-    if (entry !== undefined && !entry.hasLeft) this.#parts.membership.meet(entry)
+    if (entry !== undefined && !entry.hasLeft) this.#membership.meet(entry)
   }
 
   #take(entry: RosterEntry): void {
@@ -250,11 +246,19 @@ export class DurableRoster {
   #set(entry: RosterEntry): void {
     const before = this.#entries.get(entry.node)
     if (!this.#entries.set(entry)) return
+    if (entry.hasLeft) this.contacts.forget(entry.node)
+    else this.#expect(entry)
     this.#options.onChange(entry, before)
     this.#exchange.changed()
+    this.#onChange?.()
   }
 
-  #others(): RosterEntry[] {
+  #expect({ node }: RosterEntry): void {
+    if (node !== this.#context.options.node && !this.#membership.roster.has(node)) this.contacts.lost(node)
+  }
+
+  /** The entries of the other nodes that have not left. */
+  get others(): RosterEntry[] {
     return this.#entries.all().filter((entry) => entry !== this.#own && !entry.hasLeft)
   }
 

@@ -24,6 +24,8 @@ interface Push {
   readonly waiting: Map<NodeId, number>
   readonly own: readonly OwnDot[]
   confirmed: boolean
+  /** Whether it has had a target in an earlier round. */
+  wasSent: boolean
   /** Number of times the push was sent to new peers because none had acknowledged it. */
   rounds: number
 }
@@ -197,7 +199,17 @@ export class Pusher {
     }
     const short = this.#shorten(message, targets)
     const size = incarnations.reduce((sum, { parts }) => sum + parts.reduce((all, part) => all + part.length, 0), 0)
-    const push: Push = { id, message, short, size, waiting: new Map(), own, confirmed: !isOwn, rounds: 0 }
+    const push: Push = {
+      id,
+      message,
+      short,
+      size,
+      waiting: new Map(),
+      own,
+      confirmed: !isOwn,
+      wasSent: targets.length > 0,
+      rounds: 0,
+    }
     this.#pushes.set(id, push)
     this.#pushesBytes += size
     for (const node of targets) this.#sendTo(push, node, 0)
@@ -231,8 +243,7 @@ export class Pusher {
 
   #sendTo(push: Push, to: NodeId, tries: number): void {
     push.waiting.set(to, tries + 1)
-    if (tries === 0) this.counted.pushed += 1
-    else this.counted.repeated += 1
+    this.counted[tries === 0 || !push.wasSent ? 'pushed' : 'repeated'] += 1
     const short = tries === 0 ? push.short : undefined
     if (short === undefined) this.#sendWhole(push, to)
     else this.#context.emit({ type: 'send', to, bytes: short, cause: 'live' })
@@ -289,6 +300,7 @@ export class Pusher {
     const targets = this.#choice.targets(NO_NODES)
     push.rounds = targets.length === 0 ? Math.min(push.rounds + 1, ALONE_ROUNDS_MAX) : push.rounds + 1
     for (const node of targets) this.#sendTo(push, node, this.#context.limits.pushTriesMax - 1)
+    push.wasSent ||= targets.length > 0
     if (targets.length === 0) this.#wait(push, '', 0)
   }
 

@@ -114,7 +114,7 @@ const frontier: Codec<IncarnationFrontier> = {
   read: (reader) => ({ ...key.read(reader), ...frontierPage.read(reader) }),
 }
 
-const cell: Codec<Cell> = {
+export const cell: Codec<Cell> = {
   write(writer, { count, sum, check }) {
     signed.write(writer, count)
     hash.write(writer, sum)
@@ -180,7 +180,7 @@ const INCARNATION_BYTES = 4
 const changedIncarnations = list(changes, INCARNATION_BYTES, messageLivesMax)
 const frontiers = list(frontier, INCARNATION_BYTES, messageLivesMax)
 /** Minimum encoded size: a count, a sum and a check. */
-const CELL_BYTES = 13
+export const CELL_BYTES = 13
 /** Minimum encoded size: flags and a count, for an empty last range. */
 const RANGE_BYTES = 2
 /** Minimum encoded size: an actor with a one-byte name and two counters. */

@@ -20,6 +20,7 @@ export interface Job {
   readonly ticket: number
   readonly document: string
   readonly access: Access
+  readonly onBehind?: () => void
 }
 
 interface Made extends Content {
@@ -95,7 +96,8 @@ export class Borrower {
     }
   }
 
-  #run(job: Job, copy: Copy, { state, silent }: Loan): void {
+  #run(job: Job, copy: Copy, { state, silent, isBehind }: Loan): void {
+    if (isBehind) job.onBehind?.()
     let made: Made
     try {
       if (state === 'absent' && needsDocument(job.access)) throw absenceError(job.document, silent)

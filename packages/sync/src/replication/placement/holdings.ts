@@ -2,6 +2,7 @@
  * Tells a host which documents it may answer for, and whom to ask for the others. A node holds a document if it owns it
  * and either has it or knows that it does not exist. The cache is for the fixed documents of a cluster or catalog.
  */
+import type { CatchUp, Standing } from '../catch-up/catch-up.ts'
 import { nameOfKey } from '../documents/replica.ts'
 import { addHash, type Hash64, hashText, ZERO } from '../hash64.ts'
 import type { NodeId } from '../messages/messages.ts'
@@ -22,13 +23,15 @@ export class Holdings {
   readonly #site: Site
   readonly #reports: Reports
   readonly #finder: Finder
+  readonly #catchUp: CatchUp
   readonly #known = new Map<string, Known>()
   /** The documents that were fetched ahead of their shard, or that no other node has. */
   readonly #fetched = new Set<string>()
   /** For each other node, the number of shards that it owns together with this one. */
   readonly #shared = new Map<NodeId, number>()
 
-  constructor(site: Site, reports: Reports, finder: Finder) {
+  constructor(site: Site, reports: Reports, finder: Finder, catchUp: CatchUp) {
+    this.#catchUp = catchUp
     this.#site = site
     this.#reports = reports
     this.#finder = finder
@@ -67,6 +70,11 @@ export class Holdings {
     if (!site.owns(shard) || !site.admits(reader, shard) || site.dropping.has(document)) return false
     if (site.parts.documents.index.named(replica)?.condition === 'damaged') return false
     return this.#reports.isComplete(shard) || this.#fetched.has(document) || site.coverage.hasSliceOf(document)
+  }
+
+  /** Tells whether a held document has caught up since the start. */
+  standingOf(document: string): Standing {
+    return this.#catchUp.standingOf(this.#about(document).shard)
   }
 
   /** Returns the sum of the hashes of those documents that a rule places. `digestWith` covers the others. */

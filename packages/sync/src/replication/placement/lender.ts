@@ -1,4 +1,5 @@
 /** The owner's side of borrowing: sends documents to nodes that do not store them, and stores their changes. */
+import type { CatchUp } from '../catch-up/catch-up.ts'
 import type { DocumentReplica } from '../documents/replica.ts'
 import { repairMessage } from '../messages/messages.ts'
 import { contentOf, type Finder } from './finder.ts'
@@ -6,13 +7,17 @@ import { covers, isDeleted, whenStored } from './replicas.ts'
 import type { Site } from './site.ts'
 import { type BorrowRequest, borrow, type Loan, store } from './wire.ts'
 
-export function serveBorrowers(site: Site, finder: Finder): void {
+export function serveBorrowers(site: Site, finder: Finder, catchUp: CatchUp): void {
   site.callee.serve(borrow, (from, request, respond) => {
-    if (!site.admits(from, site.layout.shardOf(request.document))) return respond()
+    const shard = site.layout.shardOf(request.document)
+    const standing = catchUp.standingOf(shard)
+    if (!site.admits(from, shard) || standing === 'outdated') return respond()
+    const lend = (loan: Omit<Loan, 'isBehind'> | undefined) =>
+      respond(loan && { ...loan, isBehind: standing === 'best' })
     finder.find(request.document, (found) => {
-      if (found?.exists) whenStored(site, found.key, (replica) => respond(replica && loanOf(replica, request)))
+      if (found?.exists) whenStored(site, found.key, (replica) => lend(replica && loanOf(replica, request)))
       else
-        respond(
+        lend(
           found && { state: found.isStranded ? 'stranded' : 'absent', key: found.key, parts: [], silent: found.silent },
         )
     })
@@ -31,7 +36,7 @@ export function serveBorrowers(site: Site, finder: Finder): void {
   })
 }
 
-function loanOf(replica: DocumentReplica, { incarnation, entries }: BorrowRequest): Loan | undefined {
+function loanOf(replica: DocumentReplica, { incarnation, entries }: BorrowRequest): Omit<Loan, 'isBehind'> | undefined {
   const { key, histories, condition } = replica
   if (histories === undefined || condition === 'damaged') return undefined
   const isAhead = incarnation === key.incarnation && covers(replica, entries)

@@ -1,4 +1,5 @@
 /** Lists the documents of the whole cluster. */
+import type { CatchUp } from '../catch-up/catch-up.ts'
 import type { NodeId } from '../messages/messages.ts'
 import { isOwner, type Layout } from './layout.ts'
 import type { Listing } from './ports.ts'
@@ -15,8 +16,10 @@ const RETRY_MS = 1_000
 export class Lister {
   readonly #site: Site
   readonly #reports: Reports
+  readonly #catchUp: CatchUp
 
-  constructor(site: Site, reports: Reports) {
+  constructor(site: Site, reports: Reports, catchUp: CatchUp) {
+    this.#catchUp = catchUp
     this.#site = site
     this.#reports = reports
     site.callee.serve(names, (from, version, respond) =>
@@ -53,10 +56,15 @@ export class Lister {
 
   #merge(layout: Layout, nodes: readonly NodeId[], answers: readonly (Names | undefined)[]): Listing {
     const complete = new Set(answers.flatMap((answer) => answer?.complete ?? []))
+    const behind = answers.map((answer) => new Set(answer?.behind))
+    const current = new Set(
+      answers.flatMap((answer, i) => answer?.complete.filter((shard) => !behind[i]?.has(shard)) ?? []),
+    )
     const documents = nodes.flatMap((node, i) => {
       // A former owner may not have heard of a deletion, so it counts only while the shard is moving.
       return (answers[i]?.documents ?? []).filter((document) => {
         const shard = layout.shardOf(document)
+        if (behind[i]?.has(shard.index) && current.has(shard.index)) return false
         return isOwner(node, shard) || !complete.has(shard.index)
       })
     })
@@ -66,7 +74,8 @@ export class Lister {
           !complete.has(shard.index) && (this.#site.isBlind || this.#site.admits(this.#site.options.node, shard)),
       )
       .flatMap(({ rule, name }) => (rule === undefined ? this.#returning(layout) : name))
-    return { documents: [...new Set(documents)].sort(), unanswered }
+    const isBehind = behind.some((shards) => !shards.isSubsetOf(current))
+    return { documents: [...new Set(documents)].sort(), unanswered, ...(isBehind && { isBehind }) }
   }
 
   /** Returns the patterns whose documents may be missing from the common shard. */
@@ -87,6 +96,9 @@ export class Lister {
     )
     const shards = version === layout.version ? layout.shards : []
     const complete = shards.filter((shard) => site.admits(node, shard) && this.#reports.isComplete(shard))
-    return { documents, complete: complete.map((shard) => shard.index) }
+    const behind = shards.filter(
+      (shard) => shard.rule !== undefined && site.owns(shard) && !this.#catchUp.isCurrent(shard),
+    )
+    return { documents, complete: complete.map((shard) => shard.index), behind: behind.map((shard) => shard.index) }
   }
 }

@@ -1,5 +1,6 @@
 /** A `NodeEngine` that follows placement rules. Until a cluster has its first rule, it behaves like the plain one. */
 import { type Actor, CoreError, type SchemaDoc } from '@joinery/core'
+import { CatchUp } from '../catch-up/catch-up.ts'
 import { actorInEpoch } from '../collection/actors.ts'
 import { Collection } from '../collection/collection.ts'
 import type { CollectionStatus } from '../collection/ports.ts'
@@ -57,6 +58,7 @@ export class PlacedEngine {
   /** For queries only. All inputs must go through `handle` of this class. */
   readonly engine: NodeEngine
   readonly holdings: Holdings
+  readonly #catchUp: CatchUp
   readonly #collection: Collection
   readonly #site: Site
   readonly #forwarding: Forwarding
@@ -76,7 +78,8 @@ export class PlacedEngine {
     this.#borrowed = new Borrowed(site)
     this.#digests = new ShardDigests(site)
     this.#handOver = new HandOver(site, this.#digests)
-    this.#reports = new Reports(site, this.#digests, this.#handOver)
+    this.#catchUp = new CatchUp(site, this.#digests, (shard) => this.#reports.isComplete(shard))
+    this.#reports = new Reports(site, this.#digests, this.#handOver, this.#catchUp)
     const finder = new Finder(site, this.#reports)
     const borrower = new Borrower(site, this.#borrowed)
     this.#router = new Router(site, finder, borrower)
@@ -84,8 +87,8 @@ export class PlacedEngine {
       accessed: () => [...finder.documents(), ...borrower.documents()],
       isHandingOver: () => this.#handOver.remaining > 0,
     })
-    this.#lister = new Lister(site, this.#reports)
-    this.holdings = new Holdings(site, this.#reports, finder)
+    this.#lister = new Lister(site, this.#reports, this.#catchUp)
+    this.holdings = new Holdings(site, this.#reports, finder, this.#catchUp)
     this.#forwarding = new Forwarding(site)
     this.#watches = new Watches(site)
     this.#watchers = new Watchers(site)
@@ -93,8 +96,9 @@ export class PlacedEngine {
     serveHeirs(site)
     serveMatches(site, this.#digests)
     serveOffers(site, this.#digests)
-    serveBorrowers(site, finder)
+    serveBorrowers(site, finder, this.#catchUp)
     site.parts.context.distribution = site
+    site.parts.roster?.watch(() => this.#catchUp.proceed())
     site.parts.timed.unshift({ dueMs: Infinity, wake: () => this.#followPlacement() }, site.delays)
   }
 
@@ -206,20 +210,30 @@ export class PlacedEngine {
         return this.#run(nowMs, () => this.#site.refuse(input.ticket, orphaned()))
       case 'message':
         this.#site.caller.heard(input.from, input.bytes.length)
-        if (this.#site.caller.silent.delete(input.from)) this.#reports.reached(input.from)
+        if (this.#site.caller.silent.delete(input.from)) this.#reached(input.from)
         if (isOwnKind(input.bytes)) return this.#run(nowMs, () => this.#receive(input.from, input.bytes))
         break
       case 'start':
         this.#site.hasStoredPlacement = input.lives.some(isPlacementKey)
         this.#site.isBlind = this.#site.hasStoredPlacement
-        return [...this.engine.handle(input, nowMs), ...this.#run(nowMs, () => this.#collection.start())]
+        return [...this.engine.handle(input, nowMs), ...this.#run(nowMs, () => this.#start())]
       case 'peer':
       case 'doorbell':
-        this.#reports.reached(input.node)
+        this.#reached(input.node)
         break
       default:
     }
     return this.engine.handle(input, nowMs)
+  }
+
+  #start(): void {
+    this.#collection.start()
+    this.#catchUp.proceed()
+  }
+
+  #reached(node: NodeId): void {
+    this.#reports.reached(node)
+    this.#catchUp.proceed()
   }
 
   #run(nowMs: number, task: () => void): readonly PlacedOutput[] {
@@ -291,7 +305,7 @@ export class PlacedEngine {
     const { coverage, options, parts } = site
     const isRestart = site.hasStoredPlacement && before.version === ''
     // Until a rule is removed, a node that has synced has all documents without a rule.
-    const hasCommon = !isRestart && before.placement.removed.length === 0 && parts.roster?.state === 'synced'
+    const hasCommon = !isRestart && before.placement.removed.length === 0 && parts.roster?.hasSynced
     if (hasCommon) coverage.add(coverage.slicing.of(before.common))
     site.layout = layout
     site.isBlind = false
@@ -302,6 +316,7 @@ export class PlacedEngine {
     this.#handOver.reset()
     this.#watches.reset()
     this.holdings.reset()
+    this.#catchUp.reset(before)
     this.#reports.announceIfDone()
     site.outputs.push({ type: 'placement', warnings: warningsOf(before, layout) })
     this.#introduce()

@@ -77,7 +77,14 @@ export type PlacedInput =
    * Reads or writes a document wherever it is stored, and results in `admitted` or `refused`. Works for all documents,
    * and must replace `edit`, `submit` and `end` for those for which `isRouted` returns true.
    */
-  | { readonly type: 'access'; readonly ticket: number; readonly document: string; readonly access: Access }
+  | {
+      readonly type: 'access'
+      readonly ticket: number
+      readonly document: string
+      readonly access: Access
+      /** Called if the owner that answers has not caught up since its start. */
+      readonly onBehind?: () => void
+    }
   /** Results in `admitted` once the change is durable and in effect on this node, or in `refused`. */
   | { readonly type: 'change-placement'; readonly ticket: number; readonly change: PlacementChange }
   /** Lists the documents of the whole cluster. Results in `listed`. */
@@ -137,6 +144,8 @@ export interface Listing {
   readonly documents: readonly string[]
   /** The shards, such as `eu/*#17`, whose documents may be missing because their nodes did not respond. */
   readonly unanswered: readonly string[]
+  /** Present if some shards were listed only by nodes that have not caught up since they started. */
+  readonly isBehind?: true
 }
 
 export interface PlacedOptions extends NodeOptions, CollectionOptions {

@@ -4,6 +4,7 @@
  * shares no shard with this one is asked only until it has nothing left to hand over.
  */
 import { pushTo } from '@joinery/core/internal'
+import type { CatchUp } from '../catch-up/catch-up.ts'
 import { addHash, type Hash64, readHash, sameHash, ZERO } from '../hash64.ts'
 import { hash } from '../messages/codecs.ts'
 import type { NodeId } from '../messages/messages.ts'
@@ -39,6 +40,7 @@ export class Reports {
   readonly #site: Site
   readonly #digests: ShardDigests
   readonly #handOver: HandOver
+  readonly #catchUp: CatchUp
   readonly #reporters = new Map<NodeId, Reporter>()
   readonly #completion: Completion
   /** The last reserved turn. Turns keep the rate of requests independent of the size of the cluster. */
@@ -47,7 +49,8 @@ export class Reports {
   readonly #announced = new Map<NodeId, string>()
   #mustAnnounce = false
 
-  constructor(site: Site, digests: ShardDigests, handOver: HandOver) {
+  constructor(site: Site, digests: ShardDigests, handOver: HandOver, catchUp: CatchUp) {
+    this.#catchUp = catchUp
     this.#site = site
     this.#digests = digests
     this.#handOver = handOver
@@ -221,10 +224,11 @@ export class Reports {
       reporter.node,
       shared.filter(({ isComplete }) => !isComplete),
     )
-    const { figures, context } = this.#site.parts
+    const { figures, context, roster } = this.#site.parts
     if (differing.some(({ shard }) => shard !== this.#site.layout.common.index))
       figures.differs(context.nowMs, reporter.node)
     else figures.equal(context.nowMs, reporter.node)
+    if (differing.length === 0 && reporter.shared.length > 0) roster?.contacts.matched(reporter.node)
     return differing.length === 0 && handingOver === 0
   }
 
@@ -262,7 +266,7 @@ export class Reports {
     if (!isEqual && reporter.isCalm) this.reached(from)
     const shared = (isEqual && !isFull ? [] : this.#reported(reporter.shared)).map((shard) => {
       const { root, count } = this.#digests.of(shard)
-      return { shard: shard.index, root, count, isComplete: this.isComplete(shard) }
+      return { shard: shard.index, root, count, isComplete: this.isComplete(shard) && this.#catchUp.isCurrent(shard) }
     })
     const leaving = this.#handOver.shardsFor(from).map(({ index }) => index)
     // The caller must ask again even if only empty shards remain.

@@ -57,6 +57,11 @@ export class ShardDigests {
     return this.#digests.get(shard.index) ?? { root: ZERO, count: 0 }
   }
 
+  /** Unlike `of`, this has the sketch, and works before the first placement. */
+  whole(shard: Shard): Digest {
+    return shard.rule === undefined ? this.#site.parts.documents.index.common : this.#digest(shard)
+  }
+
   #digest(shard: Shard): Digest {
     const digest = this.#digests.get(shard.index) ?? new ShardDigest()
     this.#digests.set(shard.index, digest)

@@ -193,12 +193,20 @@ export interface Loan {
   readonly parts: readonly Uint8Array[]
   /** Unreachable nodes that may have an absent document. */
   readonly silent: readonly string[]
+  /** Whether the owner has not caught up since its start. */
+  readonly isBehind: boolean
 }
 
 export const borrow: Procedure<BorrowRequest, Loan> = {
   code: 4,
   argument: record({ document: name, incarnation: text(limits.incarnationBytesMax), entries }),
-  result: record({ state: oneOf('absent', 'whole', 'changes', 'stranded'), key, parts, silent: many(nodeId, 2) }),
+  result: record({
+    state: oneOf('absent', 'whole', 'changes', 'stranded'),
+    key,
+    parts,
+    silent: many(nodeId, 2),
+    isBehind: flag,
+  }),
 }
 
 export const store: Procedure<Content, 'stored' | 'deleted'> = {
@@ -211,13 +219,15 @@ export interface Names {
   readonly documents: readonly string[]
   /** The shards of which these are all documents. Empty if the callee has another placement. */
   readonly complete: readonly number[]
+  /** The callee's shards that have not caught up since its start. */
+  readonly behind: readonly number[]
 }
 
 /** Takes the caller's version of the placement. */
 export const names: Procedure<string, Names> = {
   code: 6,
   argument: version,
-  result: record({ documents: many(name, 1), complete: many(varint(), 1) }),
+  result: record({ documents: many(name, 1), complete: many(varint(), 1), behind: many(varint(), 1) }),
 }
 
 /** Returns whether the callee holds all documents of this one's slice, and this one is not among them. */

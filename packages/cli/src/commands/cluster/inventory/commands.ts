@@ -1,5 +1,7 @@
 /** `joinery cluster export|import|compare`. */
-import { type Credits, joinRecords, keyOfRecord, type RecordKey } from '@joinery/cluster'
+import { type ClusterStats, type Credits, joinRecords, keyOfRecord, type RecordKey } from '@joinery/cluster'
+import type { RosterStatus } from '@joinery/node'
+import { UsageError } from '../../../failures/failure.ts'
 import type { Environment } from '../../../process/environment.ts'
 import { type Output, printLine } from '../../../process/output.ts'
 import { printable } from '../../../process/printable.ts'
@@ -13,7 +15,8 @@ import { DUPLICATES, differenceLine, labelOf, listOf, pluralOf } from './text.ts
 
 export async function exportInventory(target: HostTarget, { stdout, stderr }: Environment): Promise<void> {
   // Whoever loads the export removes what it does not list.
-  const api = hostApi(target, { requireSync: true })
+  const api = hostApi(target, { mustBeCurrent: true })
+  await requireContent(api)
   for (const kind of ['node', 'resource', 'counter', 'vm'] as const) {
     for await (const page of recordPages(api, kind)) {
       for (const record of page) printLine(stdout, record)
@@ -23,6 +26,17 @@ export async function exportInventory(target: HostTarget, { stdout, stderr }: En
   const { credits } = await api.get<{ credits: Credits[] }>('/v1/credits')
   const left = credits.filter(({ available }) => available > 0).map(({ resource }) => ({ id: resource }))
   warn(stderr, 'credits are not exported, because both clusters could spend them', left)
+}
+
+/** The first node of a cluster cannot tell that it has lost its disk, until another node contacts it. */
+async function requireContent(api: HostApi): Promise<void> {
+  if ((await api.get<RosterStatus>('/v1/roster')).state !== 'standalone') return
+  const { vms, resources, counters } = (await api.get<ClusterStats>('/v1/stats')).cluster
+  if (vms + resources + counters > 0) return
+  throw new UsageError(
+    'the node has no peers and no data to export',
+    'If it belongs to a cluster, start it with --join.',
+  )
 }
 
 export async function importInventory(
