@@ -25,7 +25,8 @@ async function starter(kind: keyof typeof kinds) {
     const [url, address] = [await host.url(), await host.says(/(?<= )tcp:\/\/[\w.:]+/)]
     const target = { node: ['--store', store], cluster: ['--url', url], catalog: ['--peer', url] }[kind]
     const ready = async () => await (await fetch(`${url}/readyz`)).json()
-    return { ...host, address, ready, run: (...args: string[]) => joineryHere([kind, ...args, ...target]) }
+    const keys = (...args: string[]) => joineryHere(['keys', ...args, '--store', store])
+    return { ...host, url, address, ready, keys, run: (...args: string[]) => joineryHere([kind, ...args, ...target]) }
   }
 }
 
@@ -33,18 +34,14 @@ test.each([
   ['node', 'ls'],
   ['cluster', 'vms'],
   ['catalog', 'ls'],
-] as const)('a %s warns until it has synced, and forgets a node on request', async (kind, list) => {
+] as const)('a %s refuses requests until it has synced, and forgets a node on request', async (kind, list) => {
   const start = await starter(kind)
   const { address: seed, stop } = await start('a')
   await stop()
   const b = await start('b', { seed })
-  expect(await b.ready()).toEqual({ status: 'ready', sync: 'never-synced' })
-  expect(await b.run(list)).toEqual({
-    code: 0,
-    stdout: '',
-    stderr: expect.stringMatching(/^Warning: .* has never synced.*\n$/),
-  })
-  if (kind === 'cluster') expect(await b.run('export')).toMatchObject({ code: 2, stdout: '' })
+  expect(await b.ready()).toMatchObject({ status: 503, code: 'NOT_SYNCED' })
+  expect(await b.run(list)).toMatchObject({ stdout: '', stderr: expect.stringContaining('NOT_SYNCED') })
+  expect((await b.run('roster')).code).toBe(0)
   const a = await start('a', { listen: seed })
   await expect.poll(b.ready).toEqual({ status: 'ready' })
   expect((await b.run(list)).stderr).toBe('')
@@ -82,16 +79,71 @@ test('a node counts its tombstones, and refuses to rejoin unless it is fenced', 
   expect((await a.run('rejoin')).stderr).toContain('the node is not fenced')
 })
 
-test('with --require-sync, a node is not ready and stores no document until it has synced', async () => {
-  const start = await starter('node')
-  const { address: seed, stop } = await start('a')
-  await stop()
-  const b = await start('b', { seed, variables: { REQUIRE_SYNC: 'true' } })
-  expect(await b.ready()).toMatchObject({ status: 503, code: 'NOT_SYNCED' })
-  expect((await b.run('set', 'd', INCREMENT)).stderr).toContain('NOT_SYNCED')
-  await start('a', { listen: seed })
+test.each([
+  ['cluster', ['export']],
+  ['catalog', ['export', '-']],
+] as const)('a restarted %s says that it is behind, and refuses an export, until a peer responds', async (kind, words) => {
+  const start = await starter(kind)
+  const a = await start('a')
+  const first = await start('b', { seed: a.address })
+  await expect.poll(first.ready).toEqual({ status: 'ready' })
+  await Promise.all([a.stop(), first.stop()])
+  const b = await start('b', { listen: first.address })
+  expect(await b.ready()).toEqual({ status: 'ready', sync: 'catching-up' })
+  expect(await b.run(...words)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('not caught up') })
+  await start('a', { listen: a.address })
+  await expect.poll(async () => (await b.run(...words)).code).toBe(0)
+})
+
+test('a cluster without peers and without data has nothing to export', async () => {
+  const a = await (await starter('cluster'))('a')
+  expect(await a.run('export')).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('--join') })
+})
+
+test('keys are managed through a running node, and are in effect on all nodes and on a replaced one', async () => {
+  const start = await starter('cluster')
+  const a = await start('a')
+  const b = await start('b', { seed: a.address })
+  const { id, key } = JSON.parse((await a.keys('create', '--tenant', 'node', '--json')).stdout)
+  const statusAt = async ({ url }, headers = {}) => (await fetch(`${url}/v1/vms`, { headers })).status
+  await expect.poll(() => statusAt(b)).toBe(401)
+  await b.stop()
+  const replaced = await start('b', { seed: a.address, disk: 'empty' })
+  expect([401, 503]).toContain(await statusAt(replaced))
+  await expect.poll(() => statusAt(replaced, { 'x-api-key': key })).toBe(200)
+  expect((await replaced.keys('list')).stdout).toContain(id)
+  await replaced.keys('revoke', id)
+  await expect.poll(() => statusAt(a, { 'x-api-key': key })).toBe(401)
+})
+
+test('a write says how many nodes have it, and waits for a second one only while that is connected', async () => {
+  const start = await starter('catalog')
+  const a = await start('a')
+  const b = await start('b', { seed: a.address })
   await expect.poll(b.ready).toEqual({ status: 'ready' })
-  expect(await b.run('ls')).toEqual({ code: 0, stdout: '', stderr: '' })
+  const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"size":1}' }
+  const copiesOf = async (path: string) => (await fetch(`${a.url}/images/add/${path}`, init)).headers.get('x-copies')
+  await expect.poll(() => copiesOf(crypto.randomUUID())).toBe('2')
+  expect(await copiesOf('quick?ack=stored')).toBe('1')
+  await b.stop()
+  expect(await copiesOf('alone')).toBe('1')
+})
+
+test.each(['node', 'catalog'] as const)('a %s refuses changes that give up copies or data', async (kind) => {
+  const start = await starter(kind)
+  const a = await start('a')
+  const b = await start('b', { seed: a.address })
+  await expect.poll(b.ready).toEqual({ status: 'ready' })
+  const place = (copies: string) => a.run('place', ...(kind === 'node' ? ['*'] : []), '--copies', copies)
+  expect((await place('3')).stderr).toContain('would get only 2 of 3 copies')
+  expect((await place('2')).code).toBe(0)
+  expect((await a.run('retire', 'b')).stderr).toContain('would get only 1 of 2 copies')
+  expect((await place('1')).code).toBe(0)
+  const shown = kind === 'node' ? 'status' : 'place'
+  await expect.poll(async () => (await a.run(shown)).stdout).not.toContain('handover')
+  await b.stop()
+  expect((await a.run('retire', 'b')).stderr).toContain('b may have the data')
+  expect(await a.run('retire', 'b', '--accept-loss')).toMatchObject({ code: 0, stderr: expect.stringContaining('given up') })
 })
 
 test('a node that joins only itself, under another address, is standalone', async () => {
@@ -103,7 +155,7 @@ test('a node that joins only itself, under another address, is standalone', asyn
     seed: address,
     variables: { ADVERTISE: address.replace('127.0.0.1', 'localhost') },
   })
-  await expect.poll(a.ready).toEqual({ status: 'ready' })
+  await expect.poll(a.ready).toEqual({ status: 'ready', sync: 'standalone' })
 })
 
 test('lost shards are reported on other nodes until the loss is accepted', async () => {

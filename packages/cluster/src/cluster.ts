@@ -4,7 +4,7 @@
  * deterministically, field by field, and reported as conflicts.
  */
 import type { JsonValue } from '@joinery/core'
-import { type EditOptions, type NodeRoster, type NodeStatus, rosterOf, type StopOptions } from '@joinery/node'
+import { type EditOptions, type JoineryNode, type NodeRoster, type NodeStatus, rosterOf, type StopOptions } from '@joinery/node'
 import type { StoreError } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
 import { LifeCycle, type Started } from './life-cycle.ts'
@@ -40,6 +40,11 @@ export function runningOf(cluster: Cluster): Started {
   const life = lifeCycles.get(cluster)
   if (life === undefined) throw new TypeError('expected a cluster from createCluster()')
   return life.usable
+}
+
+/** @internal */
+export function clusterNode(cluster: Cluster): JoineryNode {
+  return runningOf(cluster).node
 }
 
 /** Returns the roster of a cluster, or undefined while it is not running. */

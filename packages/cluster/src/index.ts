@@ -1,3 +1,5 @@
+/** @internal */
+export { clusterNode } from './cluster.ts'
 export { Cluster, clusterRoster, createCluster } from './cluster.ts'
 export { ClusterError, type ClusterErrorCode, clusterErrors } from './errors.ts'
 export { clusterSharding, gatherCluster } from './gathering/gather-cluster.ts'

@@ -4,21 +4,15 @@ import type { RefusalOptions } from './errors.ts'
 
 type Acknowledge = 'stored' | 'replicated'
 
-export const writeQuery: z.ZodType<{ readonly ack: Acknowledge }> = z.strictObject({
-  ack: z
-    .enum(['stored', 'replicated'])
-    .optional()
-    .transform((ack) => ack ?? 'stored')
-    .meta({
-      type: 'string',
-      enum: ['stored', 'replicated'],
-      default: 'stored',
-      description: 'Whether to respond once the write is durable on one node, or on two.',
-    }),
+export const writeQuery: z.ZodType<{ readonly ack?: Acknowledge | undefined }> = z.strictObject({
+  ack: z.enum(['stored', 'replicated']).optional().meta({
+    description:
+      'Whether to respond once the write is durable on one node, or on two. By default, it waits briefly for a second node while one is connected. X-Copies has the outcome.',
+  }),
 })
 
-export function editOptions({ ack }: { readonly ack: Acknowledge }): { readonly acknowledge: Acknowledge } {
-  return { acknowledge: ack }
+export function editOptions({ ack }: { readonly ack?: Acknowledge | undefined }): { readonly acknowledge?: Acknowledge } {
+  return ack === undefined ? {} : { acknowledge: ack }
 }
 
 /** Returns the message and options of the error for a write that no second node has confirmed. */

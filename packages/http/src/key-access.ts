@@ -7,3 +7,8 @@ export function accessOf(keys: KeyCheck, key: string | undefined): Access | unde
   if (!keys.required() || keys.isValid(key)) return 'write'
   return keys.mayRead?.(key) ? 'read' : undefined
 }
+
+/** Admits nobody without a key, even while there are none. */
+export function alwaysRequired(keys: KeyCheck): KeyCheck {
+  return { required: () => true, isValid: (key) => keys.isValid(key), mayRead: (key) => keys.mayRead?.(key) ?? false }
+}

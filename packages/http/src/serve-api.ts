@@ -1,5 +1,6 @@
 /** Runs a single-tenant HTTP API with its routes, guards, health checks, metrics and OpenAPI description. */
 import type { Scheduler } from '@joinery/sync'
+import { isUnfit } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
 import { bodyReader } from './body.ts'
 import type { KeyCheck } from './context.ts'
@@ -9,11 +10,12 @@ import type { HostAppOptions } from './guarded-app.ts'
 import { type RunningHost, startHost } from './host.ts'
 import { hostApp } from './host-app.ts'
 import { type NodeReceipts, nodeWrites } from './idempotency/node-writes.ts'
+import { alwaysRequired } from './key-access.ts'
 import { defaultHttpLimits, type HttpLimits } from './limits.ts'
 import type { TlsIdentity } from './listener.ts'
 import { boundedLog } from './log/bounded-log.ts'
 import { type ApiInfo, addDescription, addHealthRoutes, addMetricsRoute } from './meta.ts'
-import { addRoster, fitStateOf, type ServedRoster, SYNC_HEADER, syncGuard } from './roster/routes.ts'
+import { addRoster, COPIES_HEADER, fitStateOf, type ServedRoster, SYNC_HEADER, syncGuard } from './roster/routes.ts'
 import { readSite, type SiteOptions } from './site.ts'
 import { checkOrigin, chooseAddress } from './start.ts'
 
@@ -67,17 +69,21 @@ export interface Api<Code extends string>
 
 /** Starts an HTTP server for an API. Throws `StartError`. */
 export async function serveApi<Code extends string>(options: ServeApiOptions, api: Api<Code>): Promise<RunningHost> {
-  const { keys, logger, now, tls, site, metrics, version, insecure = false } = options
+  const { logger, now, tls, site, metrics, version, insecure = false } = options
   const { roster } = api
   const limits = { ...defaultHttpLimits, ...api.limits, ...options.limits }
-  const address = chooseAddress({ address: options.address, keysRequired: keys.required(), insecure })
+  // A node that has yet to sync may be about to receive its cluster's keys. Until it has one, it admits nobody.
+  const awaitsKeys = isUnfit(roster?.get()?.state ?? 'synced')
+  const address = chooseAddress({ address: options.address, keysRequired: awaitsKeys || options.keys.required(), insecure })
+  const keys = address.loopbackOnly || insecure ? options.keys : alwaysRequired(options.keys)
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
   const log = boundedLog({ logger, now, limits })
   const { app, load, seal } = hostApp({
     ...options,
     ...api,
+    keys,
     headers: [...api.headers, 'Idempotency-Key'],
-    ...(roster && { exposed: [...(api.exposed ?? []), SYNC_HEADER] }),
+    ...(roster && { exposed: [...(api.exposed ?? []), SYNC_HEADER, COPIES_HEADER] }),
     limits,
     log,
     allowOrigins,

@@ -1,4 +1,5 @@
 /** For cluster and catalog, which serve reads from a view of their documents. Not part of the public API. */
+export { commonSet } from './common-set.ts'
 export type { EventSource } from './gathering/event-log.ts'
 export { Follower } from './gathering/follower.ts'
 export { Gatherer, type Procedure } from './gathering/gatherer.ts'

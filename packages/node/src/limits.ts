@@ -8,8 +8,10 @@ export const nodeLimits = {
   readEntriesMax: 1_000,
   /** Maximum number of callers waiting for another node to confirm a change. Further callers are rejected. */
   replicationWaitersMax: 10_000,
-  /** How long a caller waits for another node to confirm a change. */
+  /** How long a write that must be `replicated` waits for another node to confirm it. */
   replicationMsMax: 10_000,
+  /** How long a write waits for a second copy by default. Then it succeeds with one. */
+  secondCopyMsMax: 2_000,
   /** Maximum number of log lines per second, so that a peer that is repeatedly refused cannot fill the disk. */
   logLinesPerSecondMax: 10,
   /** Maximum number of log lines in one burst. */

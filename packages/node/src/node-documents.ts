@@ -1,5 +1,6 @@
 /** Maps document names to their current incarnations, and notifies listeners of changes. */
 import { type Actor, Doc } from '@joinery/core'
+import { isCommonKey } from '@joinery/sync/placement'
 import type { ActorChoice, IncarnationKey, IncarnationWrite, NodeEngine } from '@joinery/sync/replication'
 import { CurrentIncarnations, checkDocumentName } from './current-incarnations.ts'
 import { NodeError } from './errors.ts'
@@ -12,6 +13,8 @@ export class NodeDocuments {
   readonly watched: WatchedDocuments = new WatchedDocuments()
   /** Returns the actor to write to a document with. It is not the node's own if an earlier copy was removed. */
   actorFor: (key: IncarnationKey, own: Actor) => Actor = (_, own) => own
+  /** The listener of each document that belongs to the host itself. */
+  readonly common: Map<string, () => void> = new Map()
   readonly #engine: () => NodeEngine | undefined
   readonly #listeners = new Set<(news: DocumentNews) => void>()
 
@@ -85,12 +88,18 @@ export class NodeDocuments {
     return () => void this.#listeners.delete(listener)
   }
 
+  received(key: IncarnationKey): void {
+    if (isCommonKey(key)) this.common.get(key.document)?.()
+    else this.changed(key.document, 'remote')
+  }
+
   changed(document: string, origin: DocumentNews['origin']): void {
     for (const listener of this.#listeners) listener({ document, origin })
   }
 
   clear(): void {
     this.#listeners.clear()
+    this.common.clear()
     this.watched.clear()
   }
 }

@@ -18,6 +18,7 @@ export interface NodeParts {
   readonly documents: NodeDocuments
   readonly outcomes: Outcomes
   readonly transports: Transports
+  readonly isIsolated: () => boolean
   /** Passes an input to the engine, unless the node has stopped. */
   take(input: PlacedInput): void
   /** Passes an input to the engine and waits for its outcome. */

@@ -36,6 +36,7 @@ import { type OnAdmitted, Outcomes } from './outcomes.ts'
 import { PlacementHost, preparePlacement } from './placement/placement-host.ts'
 import { placements } from './placement/registry.ts'
 import { RosterHost } from './roster/roster-host.ts'
+import { SecondCopies } from './second-copies.ts'
 import { requireSigning } from './signing.ts'
 import { StoredDocuments } from './stored-documents.ts'
 import { Transports } from './transports.ts'
@@ -81,6 +82,7 @@ class RunningNode implements JoineryNode {
   storeLost: StoreError | undefined
   #placement!: PlacementHost
   #roster!: RosterHost
+  #copies!: SecondCopies
   #stored!: StoredDocuments
   #expiry: Expiry | undefined
   #stopEvicting: (() => void) | undefined
@@ -128,10 +130,14 @@ class RunningNode implements JoineryNode {
       },
       connected: (peer) => {
         observer.connected?.(peer)
-        if (this.#running === undefined) queued.push(peer)
-        else this.#running.loop.take({ type: 'peer', ...peer })
+        if (this.#running === undefined) return void queued.push(peer)
+        this.#copies.found(peer.node)
+        this.#running.loop.take({ type: 'peer', ...peer })
       },
-      disconnected: (peer) => observer.disconnected?.(peer),
+      disconnected: (peer) => {
+        observer.disconnected?.(peer)
+        if (this.#running !== undefined) this.#copies.lost(peer)
+      },
       refused: (code, who) => observer.refused?.(code, who),
     })
     const settings = engineOptions(parts, roster.engineOptions(this.#address), this.#unknownSigners)
@@ -139,6 +145,7 @@ class RunningNode implements JoineryNode {
     placements.set(this, this.#placement)
     const { engine } = this.#placement.placed
     roster.attach(this, engine)
+    this.#copies = new SecondCopies(parts, this.#placement.placed)
     const loop = new EngineLoop({
       engine: this.#placement.placed,
       actor,
@@ -175,6 +182,7 @@ class RunningNode implements JoineryNode {
       documents: this.#documents,
       outcomes: this.#outcomes,
       transports: this.#transports,
+      isIsolated: () => this.isIsolated,
       take: (input) => this.#running?.loop.take(input),
       ask: (...request) => this.#ask(...request),
     }
@@ -191,11 +199,11 @@ class RunningNode implements JoineryNode {
   async edit(
     document: string,
     write: (doc: Doc) => void,
-    { acknowledge = 'stored' }: EditOptions = {},
+    options: EditOptions = {},
   ): Promise<readonly ChangeHeader[]> {
     this.#requireWriting(document)
     const change = (doc: SchemaDoc) => doc.change(() => write(doc as Doc))
-    return await this.#route(document).edit(document, change, acknowledge === 'replicated')
+    return await this.#copies.after(document, options, (awaitCopy) => this.#route(document).edit(document, change, awaitCopy))
   }
 
   async submit(document: string, parts: readonly Uint8Array[]): Promise<void> {
@@ -377,10 +385,11 @@ class RunningNode implements JoineryNode {
         this.#outcomes.refused(output.ticket, output.error)
         break
       case 'replicated':
+        this.#copies.found(output.by)
         this.#outcomes.replicated(output)
         break
       case 'changed':
-        this.#documents.changed(output.life.document, 'remote')
+        this.#documents.received(output.life)
         break
       case 'presence':
         for (const listener of this.#presenceListeners) listener(output.node, output.state)

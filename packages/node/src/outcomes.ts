@@ -5,23 +5,21 @@ import type { IncarnationKey, Output } from '@joinery/sync/replication'
 import { NodeError } from './errors.ts'
 import type { NodeLimits } from './limits.ts'
 
-interface Waiting<T> {
-  readonly resolve: (value: T) => void
-  readonly reject: (error: Error) => void
-}
-
 /** Called synchronously, before the engine's next output is performed. */
 export type OnAdmitted = (headers: readonly ChangeHeader[]) => void
 
-interface TicketWaiter extends Waiting<readonly ChangeHeader[]> {
+interface TicketWaiter {
+  readonly resolve: (headers: readonly ChangeHeader[]) => void
+  readonly reject: (error: Error) => void
   readonly isWrite: boolean
   readonly onAdmitted: OnAdmitted | undefined
 }
 
 type Replicated = Extract<Output, { type: 'replicated' }>
-type OutcomeLimits = Pick<NodeLimits, 'replicationWaitersMax' | 'replicationMsMax'>
+type OutcomeLimits = Pick<NodeLimits, 'replicationWaitersMax'>
 
-interface ReplicationWaiter extends Waiting<void> {
+interface ReplicationWaiter {
+  readonly resolve: (failure?: Error) => void
   readonly incarnation: IncarnationKey
   readonly header: ChangeHeader
   readonly cancel: () => void
@@ -70,22 +68,18 @@ export class Outcomes {
     this.#byTicket.delete(ticket)
   }
 
-  /** Resolves when another node has stored the change. Throws `NODE_NOT_REPLICATED`. */
-  replication(incarnation: IncarnationKey, header: ChangeHeader): Promise<void> {
+  /** Resolves to undefined when another node has stored the change, or else to the reason. */
+  replication(incarnation: IncarnationKey, header: ChangeHeader, waitMs: number): Promise<Error | undefined> {
     if (this.#replications.size >= this.#limits.replicationWaitersMax) {
-      return Promise.reject(
-        new NodeError(
-          'NODE_NOT_REPLICATED',
-          'too many changes are waiting to be replicated: retry when other nodes are reachable',
-        ),
-      )
+      const message = 'too many changes are waiting to be replicated: retry when other nodes are reachable'
+      return Promise.resolve(new NodeError('NODE_NOT_REPLICATED', message))
     }
-    return new Promise<void>((resolve, reject) => {
-      const cancel = this.#scheduler.after(this.#limits.replicationMsMax, () => {
+    return new Promise((resolve) => {
+      const cancel = this.#scheduler.after(waitMs, () => {
         this.#replications.delete(waiter)
-        reject(new NodeError('NODE_NOT_REPLICATED', 'no other node has confirmed the change yet'))
+        resolve(new NodeError('NODE_NOT_REPLICATED', 'no other node has confirmed the change yet'))
       })
-      const waiter: ReplicationWaiter = { incarnation, header, resolve, reject, cancel }
+      const waiter: ReplicationWaiter = { incarnation, header, resolve, cancel }
       this.#replications.add(waiter)
     })
   }
@@ -118,9 +112,9 @@ export class Outcomes {
   stop(): void {
     const error = new NodeError('NODE_STOPPED', 'the node is stopping')
     this.refuseAll(error)
-    for (const { cancel, reject } of this.#replications) {
+    for (const { cancel, resolve } of this.#replications) {
       cancel()
-      reject(error)
+      resolve(error)
     }
     this.#replications.clear()
   }

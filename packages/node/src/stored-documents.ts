@@ -2,6 +2,7 @@
 import type { ChangeHeader, Doc, SchemaDoc } from '@joinery/core'
 import type { WriteChange } from '@joinery/sync/replication'
 import { internalsOf, type NodeParts } from './node-parts.ts'
+import type { AwaitCopy } from './second-copies.ts'
 import type { JoineryNode } from './types.ts'
 import type { DocumentListener } from './watched-documents.ts'
 
@@ -25,14 +26,14 @@ export class StoredDocuments {
     return this.#node.documents.watch(document, listener)
   }
 
-  async edit(document: string, write: WriteChange, replicated: boolean): Promise<readonly ChangeHeader[]> {
-    const { documents, outcomes, ask } = this.#node
+  async edit(document: string, write: WriteChange, awaitCopy: AwaitCopy | undefined): Promise<readonly ChangeHeader[]> {
+    const { documents, ask } = this.#node
     const life = documents.toEdit(document)
     const headers = await ask((ticket) => ({ type: 'edit', life, ticket, write }))
     const last = headers.at(-1)
     if (last === undefined) return headers
     documents.changed(document, 'local')
-    if (replicated) await outcomes.replication(life, last)
+    awaitCopy?.(life, last)
     return headers
   }
 

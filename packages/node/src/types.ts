@@ -52,7 +52,9 @@ export interface NodeOptions {
 /** Determines when a write on a node counts as done. */
 export interface EditOptions {
   /**
-   * - `stored` (default): resolves when the change is durable on this node.
+   * By default, a write also waits for a second node while one is connected, for at most `secondCopyMsMax`.
+   *
+   * - `stored`: resolves when the change is durable on this node.
    * - `replicated`: resolves when it is also durable on another node. Rejects with `NODE_NOT_REPLICATED` on timeout,
    *   or at once if the document has only one owner; the change is not rolled back.
    */

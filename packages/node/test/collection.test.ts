@@ -91,7 +91,20 @@ it('waits for a member that is down, and fences it once it is forgotten', async 
   await expect(tombstonesOf(a).rejoin()).rejects.toMatchObject({ code: 'NODE_REQUEST_INVALID' })
   await tombstonesOf(fenced).rejoin()
   await converged([a, fenced], 'old')
-  expect(rosterOf(fenced).state).toBe('synced')
+  await until(() => rosterOf(fenced).state === 'synced')
+})
+
+it('fences a restored store, also after it has been started without peers', async () => {
+  const { a, b, store, start, network } = await pair()
+  await b.stop()
+  for (const { name } of await store.values('own/node/roster/')) await store.setValue(name, undefined)
+  await a.delete('old')
+  await rosterOf(a).forget('b')
+  await collected([a])
+  await (await network.start({ node: 'b', store })).stop()
+  const restored = await start('b', { store })
+  await until(() => rosterOf(restored).state === 'fenced')
+  expect([a.documents(), rosterOf(a).state]).toEqual([['kept'], 'synced'])
 })
 
 it('admits new nodes, with what they wrote before they joined', async () => {

@@ -79,6 +79,10 @@ export interface KeyRing {
   readonly isShared: boolean
   /** Loads changes made by other servers. Reads only one small value if nothing has changed. */
   refresh(): Promise<void>
+  /** Returns the stored records, with their hashes. @internal */
+  records(): readonly string[]
+  /** Stores the keys and revocations among the `records` of another ring that this one lacks. @internal */
+  adopt(records: readonly string[]): Promise<void>
   /** Calls `onChange` whenever a key changes, until the returned function is called. */
   watch(onChange: () => void): () => void
 }
@@ -216,6 +220,22 @@ class Ring implements KeyRing {
     const entry = { event, tenant, key, ...(by && { by }) }
     const run = event === 'key revoked' ? auditedRevocation : audited
     return run(this.#options.audit, entry, () => this.#values.edit((set) => set(stored.id, JSON.stringify(stored))))
+  }
+
+  records(): readonly string[] {
+    return [...this.#values.all.values()]
+  }
+
+  async adopt(records: readonly string[]): Promise<void> {
+    const isNews = ({ id, revokedAt }: StoredKey): boolean =>
+      !this.#keys.has(id) || (revokedAt !== undefined && this.#keys.get(id)?.revokedAt === undefined)
+    const news = records.map((text) => JSON.parse(text) as StoredKey).filter(isNews)
+    if (news.length === 0) return
+    const revoked = new Set(news.filter(({ revokedAt }) => revokedAt !== undefined).map(({ id }) => id))
+    await this.#values.edit(async (set) => {
+      for (const key of news.filter(isNews))
+        if (key.revokedAt !== undefined || !revoked.has(key.id)) await set(key.id, JSON.stringify(key))
+    })
   }
 
   get isShared(): boolean {

@@ -10,8 +10,8 @@ export interface FilesFlag {
 }
 
 export interface OpenOptions {
-  /** What the command does. A running node allows only `read`, and a Durable Object everything but `repair`. */
-  readonly access: 'read' | 'change' | 'repair'
+  /** What the command does. A running node allows only `read` and `keys`, and a Durable Object everything but `repair`. */
+  readonly access: 'read' | 'keys' | 'change' | 'repair'
   /** Opens a store, and decides what happens if there is none. By default that is an error. */
   readonly open?: (url: StoreUrl, stderr: Output) => Promise<Store>
   /** Opens a copy of the readable data if the files of an embedded store are damaged. */

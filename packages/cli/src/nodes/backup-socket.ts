@@ -1,8 +1,8 @@
 /**
- * Lets `joinery backup` and `joinery export` read the store of a running node, through the protocol of servers. The
- * socket has a path of its own, so commands that would write behind the node's back still find the store locked.
+ * Lets commands read the store of a running node and manage its keys, through the protocol of servers. The socket has a
+ * path of its own, so commands that would write documents behind the node's back still find the store locked.
  */
-import { type ControlSocket, controlSocketPath, openKeyRing, serveControl } from '@joinery/server'
+import { type ControlSocket, controlSocketPath, type KeyRing, serveControl } from '@joinery/server'
 import { type StoreUrl, storePath } from '@joinery/storage/url'
 import { type Store, StoreError } from '@joinery/sync'
 import type { Logger } from 'pino'
@@ -21,8 +21,8 @@ export function backupSocketPath(store: string): string | undefined {
 /** Listens next to an embedded store. A failure is logged, and does not keep the node from starting. */
 export async function serveBackups(
   url: StoreUrl,
-  { store, logger }: { readonly store: Store; readonly logger: Logger },
-  { random, nowMs: now }: Environment,
+  { store, keys, logger }: { readonly store: Store; readonly keys: KeyRing; readonly logger: Logger },
+  { nowMs: now }: Environment,
 ): Promise<ControlSocket | undefined> {
   const file = storePath(url)
   if (file === undefined) return undefined
@@ -32,7 +32,7 @@ export async function serveBackups(
     return undefined
   }
   try {
-    return await serveControl(path, { keys: await openKeyRing({ store, random, now }), store, service, logger, now })
+    return await serveControl(path, { keys, store, service, logger, now })
   } catch (error) {
     logger.warn({ path, detail: (error as Error).message }, NO_SOCKET)
     return undefined

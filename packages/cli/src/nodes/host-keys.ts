@@ -1,12 +1,43 @@
 /** The API keys of a node, a cluster or a catalog. A key's role applies to all data, since there are no tenants. */
 import type { KeyCheck } from '@joinery/http'
-import { type KeyRing, type KeyRingOptions, openKeyRing } from '@joinery/server'
+import type { JoineryNode } from '@joinery/node'
+import { commonSet } from '@joinery/node/internal'
+import type { KeyRing } from '@joinery/server'
 import { type Role, roles } from '@joinery/sync'
+import type { Logger } from 'pino'
 
-export async function openHostKeys(options: KeyRingOptions): Promise<KeyCheck> {
-  const ring = await openKeyRing(options)
+export interface HostKeys extends KeyCheck, Disposable {
+  /** Resolves when the keys that have arrived so far are in effect. */
+  settled(): Promise<void>
+}
+
+/** Keeps the keys of a node's store equal to those of its cluster. A revocation wins, and no record is removed. */
+export function replicateKeys(node: JoineryNode, ring: KeyRing, logger: Logger): HostKeys {
+  // Requests need a key from the moment that one arrives, and not only once it is stored.
+  let hasArrived = false
+  let work = Promise.resolve()
+  const exchange = (): void => {
+    work = work
+      .then(async () => {
+        const records = await set.merge(ring.records())
+        hasArrived ||= records.length > 0
+        await ring.adopt(records)
+      })
+      .catch((error: Error) => logger.error({ detail: error.message }, 'cannot exchange API keys with other nodes'))
+  }
+  const set = commonSet(node, 'keys', () => {
+    hasArrived = true
+    exchange()
+  })
+  exchange()
   const has = (needed: Role) => (key: string | undefined) => roles.indexOf(roleOf(ring, key)) >= roles.indexOf(needed)
-  return { required: () => ring.required(), isValid: has('writer'), mayRead: has('reader') }
+  return {
+    required: () => hasArrived || ring.required(),
+    isValid: has('writer'),
+    mayRead: has('reader'),
+    settled: () => work,
+    [Symbol.dispose]: ring.watch(exchange),
+  }
 }
 
 /** A key that is limited to documents or to a device has no access, because these hosts cannot enforce that. */

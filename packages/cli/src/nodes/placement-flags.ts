@@ -1,5 +1,5 @@
 /** What the placement commands of nodes, clusters and catalogs share. */
-import type { PlacementPlan, PlacementRule } from '@joinery/node'
+import type { PlacementPlan, PlacementRule, ShardingChange } from '@joinery/node'
 import type { Command } from 'commander'
 import { UsageError } from '../failures/failure.ts'
 import { collectAll, defined, wholeNumber } from '../options/options.ts'
@@ -16,10 +16,21 @@ export interface RuleSettings {
   readonly confined?: boolean
 }
 
-export const nodeChanges = [
-  ['retire', 'move all shards of a node, which may be down, to other nodes'],
-  ['declare', 'let a retired node own shards again'],
-] as const
+type NodeChange = Extract<ShardingChange, { readonly node: string }>
+
+/** Adds `retire` and `declare`. */
+export function addNodeChanges<Flags>(
+  command: (name: string, description: string) => Command,
+  run: (change: NodeChange, flags: Flags) => Promise<void>,
+): void {
+  dryRunFlag(command('retire', 'move all shards of a node, which may be down, to other nodes'))
+    .argument('<node>')
+    .option('--accept-loss', 'retire it although it may have the only copy of data, or a rule would lack copies', false)
+    .action((node: string, flags: Flags & { readonly acceptLoss: boolean }) => run({ kind: 'retire', node, acceptLoss: flags.acceptLoss }, flags))
+  dryRunFlag(command('declare', 'let a retired node own shards again'))
+    .argument('<node>')
+    .action((node: string, flags: Flags) => run({ kind: 'declare', node }, flags))
+}
 
 export function dryRunFlag(command: Command): Command {
   return command.option('--dry-run', 'show what would move, and change nothing', false)

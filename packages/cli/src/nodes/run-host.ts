@@ -1,16 +1,18 @@
 /** Runs a host (a cluster or catalog node with an HTTP API) until it is stopped. */
 import { type RunningHost, type ServeApiOptions, tryAddress } from '@joinery/http'
 import {
+  type JoineryNode,
   type NodeObserver,
-  type NodeRoster,
   type NodeStatus,
   nodeLog,
   nodeMetrics,
   observers,
   placementMetrics,
   rosterMetrics,
+  rosterOf,
   type Sharding,
 } from '@joinery/node'
+import { openKeyRing } from '@joinery/server'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
 import type { Scheduler, Store } from '@joinery/sync'
@@ -26,7 +28,7 @@ import { stopRequest, storeLoss } from '../serving/stop-request.ts'
 import { readTls } from '../serving/tls.ts'
 import { awaitPeers } from './await-peers.ts'
 import { serveBackups } from './backup-socket.ts'
-import { openHostKeys } from './host-keys.ts'
+import { replicateKeys } from './host-keys.ts'
 import type { Peering, PeeringParts } from './peering.ts'
 import type { NodeOptions } from './peering-flags.ts'
 import { type Tuning, tuningOf } from './tuning.ts'
@@ -44,11 +46,7 @@ export interface HostParts extends Peering, Tuning {
 }
 
 export interface StartedHost {
-  /** Connects to the node at this address. */
-  join(address: string): void
-  /** Returns the status of the underlying replication node. */
-  status(): NodeStatus
-  readonly roster: NodeRoster
+  readonly node: JoineryNode
   readonly sharding: Sharding
   /** Metrics specific to the cluster or catalog, served along with the replication metrics. */
   readonly metrics: { text(): Promise<string> }
@@ -79,7 +77,8 @@ export async function runHost(options: HostOptions, environment: Environment, ki
   // A node without peers does not listen.
   if (peering.transports.length > 0) await Promise.all(options.listen.map(tryListening))
   const store = await kind.open(logger)
-  const backups = await serveBackups(parseStoreUrl(options.store), { store, logger }, environment)
+  const ring = await openKeyRing({ store, random: randomBytes, now: wallMs })
+  const backups = await serveBackups(parseStoreUrl(options.store), { store, keys: ring, logger }, environment)
   try {
     const node = withLog(nodeMetrics(), stderr)
     const observer = observers([node, nodeLog({ logger, scheduler })])
@@ -87,13 +86,14 @@ export async function runHost(options: HostOptions, environment: Environment, ki
     const tuning = tuningOf(options, logger)
     const started = await kind.start({ ...peering, ...tuning, store, wallMs, scheduler, randomBytes, observer, logger })
     try {
-      for (const address of options.join) started.join(address)
-      await awaitPeers(started.roster)
-      node.watch(() => started.status())
-      const metrics = [node, rosterMetrics(started.roster), placementMetrics(started.sharding), started.metrics]
+      for (const address of options.join) started.node.join(address)
+      using keys = replicateKeys(started.node, ring, logger)
+      await awaitPeers(rosterOf(started.node), keys)
+      node.watch(() => started.node.status())
+      const metrics = [node, rosterMetrics(rosterOf(started.node)), placementMetrics(started.sharding), started.metrics]
       const host = await started.serve({
         address: options.addr,
-        keys: await openHostKeys({ store, random: randomBytes, now: wallMs }),
+        keys,
         logger,
         metrics: { text: async () => (await Promise.all(metrics.map((each) => each.text()))).join('') },
         random: randomBytes,
@@ -105,7 +105,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
         insecure: options.insecure,
         limits: defined({ keepAliveTimeoutMs: options.keepAlive }),
       })
-      announce(host.url, options, { ...kind, ...peering, ...started.status() }, environment)
+      announce(host.url, options, { ...kind, ...peering, ...started.node.status() }, environment)
       warnOfMissingWrites(store, logger)
       code = await Promise.race([stop, storeLoss(store, logger)])
       await host.close()

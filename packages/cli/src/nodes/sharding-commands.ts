@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import type { Environment } from '../process/environment.ts'
 import type { QueryOptions } from '../remote/host-api.ts'
-import { dryRunFlag, nodeChanges, type RuleSettings, ruleFlags } from './placement-flags.ts'
+import { addNodeChanges, dryRunFlag, type RuleSettings, ruleFlags } from './placement-flags.ts'
 
 export const PARTIAL_HELP = 'if no owner of a shard responds, warn instead of failing'
 
@@ -33,12 +33,5 @@ export function addSharding<Flags>(
   dryRunFlag(command('unplace', `store all ${many} on every node again`)).action(async (flags: ChangeFlags) =>
     (await load()).change({ kind: 'unplace' }, target(flags), environment),
   )
-  for (const [kind, description] of nodeChanges) {
-    const change = dryRunFlag(command(kind, description)).argument('<node>')
-    if (kind === 'retire')
-      change.option('--accept-loss', 'retire a node that is down and may have the only copy of data')
-    change.action(async (node: string, flags: ChangeFlags & { readonly acceptLoss?: true }) =>
-      (await load()).change({ kind, node, ...(flags.acceptLoss && { acceptLoss: true }) }, target(flags), environment),
-    )
-  }
+  addNodeChanges<ChangeFlags>(command, async (change, flags) => (await load()).change(change, target(flags), environment))
 }

@@ -10,6 +10,8 @@ import { SyncError } from './errors.ts'
 
 /** Names the state of a node that may lack data, in its own responses and in those for which it has answered. */
 export const SYNC_HEADER = 'X-Sync-State'
+/** The number of nodes that have confirmed a write: 1, or 2 for at least two. */
+export const COPIES_HEADER = 'X-Copies'
 
 /** The roster of the node behind an API. */
 export interface ServedRoster {
@@ -25,6 +27,7 @@ export interface ServedRoster {
 
 interface Remarks {
   isBehind: boolean
+  copies?: number
 }
 
 interface Roster {
@@ -48,7 +51,7 @@ export function fitStateOf(served: ServedRoster): SyncState | undefined {
   return state === 'synced' ? undefined : state
 }
 
-/** Refuses requests to a node that lacks its cluster's data, and marks the responses that may be outdated. */
+/** Refuses requests to a node that lacks its cluster's data, and adds the headers that qualify a response. */
 export function syncGuard(served: ServedRoster): MiddlewareHandler<HttpEnv> {
   const statusPaths = new Set([served.path, ...served.statusPaths])
   return async (c, next) => {
@@ -58,6 +61,7 @@ export function syncGuard(served: ServedRoster): MiddlewareHandler<HttpEnv> {
     const remarks: Remarks = { isBehind: false }
     await served.withRemarks(remarks, next)
     if (remarks.isBehind && !isUnfit(state)) c.header(SYNC_HEADER, 'catching-up')
+    if (remarks.copies !== undefined) c.header(COPIES_HEADER, `${remarks.copies}`)
   }
 }
 

@@ -14,11 +14,10 @@ import { isUnfit } from '@joinery/sync/replication'
 import type { Logger } from 'pino'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodeMetrics } from '../metrics/metrics.ts'
-import { changePlacement } from '../placement/change.ts'
-import { placementOf, planPlacement, tombstonesOf } from '../placement/registry.ts'
+import { placementHostOf, placementOf, tombstonesOf } from '../placement/registry.ts'
 import { rosterOf } from '../roster/roster-host.ts'
 import { nodeTokens } from '../tokens/node-tokens.ts'
-import type { JoineryNode } from '../types.ts'
+import type { EditOptions, JoineryNode } from '../types.ts'
 import { controlLimits } from './limits.ts'
 import { changeIn } from './placement-requests.ts'
 
@@ -69,7 +68,7 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
   const searchParams = new URLSearchParams(query)
   const { node, metrics, onLeave } = options
   const [, place = '', ...rest] = pathname.split('/')
-  const acknowledge = searchParams.get('ack') === 'replicated' ? 'replicated' : 'stored'
+  const acknowledgement: EditOptions = searchParams.get('ack') === 'replicated' ? { acknowledge: 'replicated' } : {}
   const after = searchParams.get('after') ?? undefined
   if (place === 'docs' || place === 'tokens') requireSynced(node)
   switch (`${method} /${place}${rest.length > 0 ? '/' : ''}`) {
@@ -90,9 +89,9 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       onLeave()
       return json({})
     case 'POST /placement':
-      return json(await changePlacement(node, changeIn(await bodyOf(request))))
+      return json(await placementHostOf(node).controls.change(changeIn(await bodyOf(request))))
     case 'POST /plan':
-      return json(planPlacement(node, changeIn(await bodyOf(request))))
+      return json(await placementHostOf(node).controls.rehearse(changeIn(await bodyOf(request))))
     case 'GET /roster':
       return json(rosterOf(node).status())
     case 'DELETE /roster/':
@@ -114,11 +113,11 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       await node.delete(nameIn(rest))
       return json({})
     case 'POST /docs/':
-      return json({ changes: (await node.edit(nameIn(rest), await editIn(request, options), { acknowledge })).length })
+      return json({ changes: (await node.edit(nameIn(rest), await editIn(request, options), acknowledgement)).length })
     case 'GET /tokens/':
       return json(await nodeTokens(node).read(nameIn(rest), (doc) => documentValue(doc, 'doc'), { after }))
     case 'POST /tokens/':
-      return json(await nodeTokens(node).edit(nameIn(rest), await editIn(request, options), { acknowledge, after }))
+      return json(await nodeTokens(node).edit(nameIn(rest), await editIn(request, options), { ...acknowledgement, after }))
     default:
       return json({ code: 'NODE_REQUEST_INVALID', message: 'unknown control socket endpoint' }, 404)
   }

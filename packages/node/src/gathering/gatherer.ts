@@ -3,7 +3,7 @@ import type { Holdings } from '@joinery/sync/placement'
 import type { Mark } from '@joinery/sync/tokens'
 import type { PlacementHost } from '../placement/placement-host.ts'
 import { placementHostOf } from '../placement/registry.ts'
-import { currentRemarks } from '../remarks.ts'
+import { addRemarks } from '../remarks.ts'
 import { TokenError, type TokenErrorCode } from '../tokens/errors.ts'
 import { hostOf, type TokenHost } from '../tokens/host.ts'
 import { TokenStep } from '../tokens/token-step.ts'
@@ -270,7 +270,7 @@ export class Gatherer {
     if (outcome === 'declined') return undefined
     const response = outcome === 'silent' ? undefined : decodeResponse(outcome)
     if (response === undefined && kind === 'command') throw this.#unconfirmed(node)
-    currentRemarks().isBehind ||= response?.remarks?.isBehind === true
+    addRemarks(response?.remarks)
     if (response?.failure !== undefined) throw this.#errorOf(response.failure)
     this.#losses.heard(node, response?.lostShards)
     return response

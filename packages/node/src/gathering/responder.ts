@@ -1,6 +1,6 @@
 /** The owner's side: runs an operation once this node holds its documents, and has the changes of its token. */
 import type { Forwarded, Holdings } from '@joinery/sync/placement'
-import { currentRemarks, type Remarks, withRemarks } from '../remarks.ts'
+import { addRemarks, type Remarks, withRemarks } from '../remarks.ts'
 import { lossesOf } from '../roster/roster-host.ts'
 import { TokenError } from '../tokens/errors.ts'
 import type { TokenHost } from '../tokens/host.ts'
@@ -58,7 +58,7 @@ export class Responder {
       ;(holds(document) && !this.#view.isStale(document) ? held : lacking).push(document)
     }
     if (held.length === 0) return { lacking }
-    currentRemarks().isBehind ||= held.some((document) => this.#holdings.standingOf(document) !== 'current')
+    addRemarks({ isBehind: held.some((document) => this.#holdings.standingOf(document) !== 'current') })
     const running = operation.run(request.argument, held)
     if (!(running instanceof Promise)) return { lacking, result: running }
     const hasMoved = (): boolean => operation.kind === 'query' && !held.every(holds)

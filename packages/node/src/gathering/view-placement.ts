@@ -6,7 +6,6 @@ import {
   type PlacementRule,
   weightsOf,
 } from '@joinery/sync/placement'
-import { changePlacement } from '../placement/change.ts'
 import { placementHostOf } from '../placement/registry.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
 import { describeGap } from './gaps.ts'
@@ -25,8 +24,8 @@ export type ShardingChange =
   /** Stores everything on all nodes again. */
   | { readonly kind: 'unplace' }
   /**
-   * Takes all shards from a node, or lets it own shards again. Retiring a node that is down, and may have the only copy
-   * of a shard, needs `acceptLoss`.
+   * Takes all shards from a node, or lets it own shards again. A retirement needs `acceptLoss` if the rule would lack
+   * copies, or if the node is down and may have the only copy of a shard.
    */
   | { readonly kind: 'retire' | 'declare'; readonly node: string; readonly acceptLoss?: boolean }
 
@@ -58,26 +57,19 @@ export function viewPlacement(gatherer: Gatherer, ruleChanges: RuleChanges): Sha
   const { controls } = placementHostOf(node)
   const changesOf = (change: ShardingChange): readonly PlacementChange[] => {
     if (change.kind === 'place') return ruleChanges(change.rule)
-    return change.kind === 'unplace' ? ruleChanges(undefined) : [{ kind: change.kind, node: change.node }]
+    return change.kind === 'unplace' ? ruleChanges(undefined) : [change]
   }
-  /** A retired node that is down counts as empty, so the last moment to notice its data is before that. */
-  const gapWarnings = async (change: ShardingChange): Promise<string[]> => {
-    const gap = await gatherer.unavailable()
-    if (gap === undefined) return []
-    if (change.kind !== 'retire' || !gap.nodes.includes(change.node)) return [`${describeGap(gap)}, which cannot move`]
-    if (change.acceptLoss) return [`${describeGap(gap)}, which is given up`]
-    throw new PlacementError(
-      'PLACEMENT_INVALID',
-      `${describeGap(gap)}: start ${change.node} again, or retire it with --accept-loss (acceptLoss)`,
-    )
+  const gapWarnings = async ({ kind }: ShardingChange): Promise<string[]> => {
+    const gap = kind === 'retire' ? undefined : await gatherer.unavailable()
+    return gap === undefined ? [] : [`${describeGap(gap)}, which cannot move`]
   }
   const warned = (plan: PlacementPlan, more: readonly string[]) => ({ ...plan, warnings: [...plan.warnings, ...more] })
   return {
     status: () => controls.status(),
-    plan: async (change) => warned(controls.plan(...changesOf(change)), await gapWarnings(change)),
+    plan: async (change) => warned(await controls.rehearse(...changesOf(change)), await gapWarnings(change)),
     async change(change) {
       const warnings = await gapWarnings(change)
-      return warned(await changePlacement(node, ...changesOf(change)), warnings)
+      return warned(await controls.change(...changesOf(change)), warnings)
     },
   }
 }

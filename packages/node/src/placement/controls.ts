@@ -2,7 +2,7 @@
 import type { Listing, PlacedEngine, PlacementChange, PlacementPlan, PlacementRule } from '@joinery/sync/placement'
 import { checkDocumentName } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
-import { currentRemarks } from '../remarks.ts'
+import { addRemarks } from '../remarks.ts'
 import type { Dropper } from './dropper.ts'
 import type { NodePlacement, NodePlacementStatus } from './types.ts'
 
@@ -19,23 +19,53 @@ export class Controls implements NodePlacement {
   }
 
   place(rule: PlacementRule): Promise<void> {
-    return this.#change({ kind: 'place', rule })
+    return this.#checked({ kind: 'place', rule })
+  }
+
+  unplace(pattern: string): Promise<void> {
+    return this.apply({ kind: 'unplace', pattern })
+  }
+
+  retire(node: string, options?: { readonly acceptLoss?: boolean }): Promise<void> {
+    return this.#checked({ kind: 'retire', node, ...options })
+  }
+
+  declare(node: string): Promise<void> {
+    return this.apply({ kind: 'declare', node })
+  }
+
+  async #checked(change: PlacementChange): Promise<void> {
+    this.#placed.draft(change)
+    await this.#lossOf(change)
+    await this.apply(change)
   }
 
   plan(...changes: readonly PlacementChange[]): PlacementPlan {
     return this.#placed.plan(...changes)
   }
 
-  unplace(pattern: string): Promise<void> {
-    return this.#change({ kind: 'unplace', pattern })
+  /** Like `plan`, but also asks the nodes whether a retirement would give up data. */
+  async rehearse(...changes: readonly PlacementChange[]): Promise<PlacementPlan> {
+    const plan = this.plan(...changes)
+    const losses = await Promise.all(changes.map((change) => this.#lossOf(change)))
+    return { ...plan, warnings: [...plan.warnings, ...losses.flat()] }
   }
 
-  retire(node: string): Promise<void> {
-    return this.#change({ kind: 'retire', node })
+  /** Makes changes in order, and returns their joint plan. Makes none if one is invalid. */
+  async change(...changes: readonly PlacementChange[]): Promise<PlacementPlan> {
+    const plan = await this.rehearse(...changes)
+    for (const change of changes) await this.apply(change)
+    return plan
   }
 
-  declare(node: string): Promise<void> {
-    return this.#change({ kind: 'declare', node })
+  /** A retired node that is down counts as empty, so the last moment to notice its data is before that. */
+  async #lossOf(change: PlacementChange): Promise<string[]> {
+    if (change.kind !== 'retire' || change.node === this.#node.options.node) return []
+    const { length } = (await this.list()).unanswered
+    if (length === 0 || this.#placed.isResponsive(change.node)) return []
+    const gap = `no node has answered for ${length === 1 ? 'a shard' : `${length} shards`}; ${change.node} may have the data`
+    if (change.acceptLoss) return [`${gap}, which is given up`]
+    throw new PlacementError('PLACEMENT_INVALID', `${gap}: start ${change.node} again, or retire it with --accept-loss (acceptLoss)`)
   }
 
   owners(document: string): readonly string[] | undefined {
@@ -54,7 +84,7 @@ export class Controls implements NodePlacement {
     }, false)
     const listing = this.#listings.get(asked) as Listing
     this.#listings.delete(asked)
-    currentRemarks().isBehind ||= listing.isBehind === true
+    addRemarks(listing)
     return listing
   }
 

@@ -106,7 +106,7 @@ export class PlacementHost {
       openBorrowed: ({ incarnation }, parts, actor) =>
         parts.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(parts, { actor }),
     })
-    this.#routed = new RoutedDocuments(node, this.placed)
+    this.#routed = new RoutedDocuments(node)
     node.documents.actorFor = ({ document, incarnation }, own) => this.placed.actorFor(document, own, incarnation)
     this.forwarder = new Forwarder(node)
     this.collection = new CollectionHost(node, this.placed)

@@ -5,21 +5,21 @@
 import { PlacementError } from '@joinery/sync/placement'
 import { NodeError } from '../errors.ts'
 import type { NodeParts } from '../node-parts.ts'
+import type { Controls } from './controls.ts'
 import type { Dropper } from './dropper.ts'
 import type { Marker } from './marker.ts'
-import type { NodePlacement } from './types.ts'
 
 const POLL_MS = 100
 
 export class Retirement {
   readonly #node: NodeParts
-  readonly #placement: NodePlacement
+  readonly #placement: Controls
   readonly #marker: Marker
   readonly #dropper: Dropper
   #isLeaving = false
   #undoing: Promise<void> | undefined
 
-  constructor(node: NodeParts, placement: NodePlacement, marker: Marker, dropper: Dropper) {
+  constructor(node: NodeParts, placement: Controls, marker: Marker, dropper: Dropper) {
     this.#dropper = dropper
     this.#marker = marker
     this.#node = node
@@ -73,7 +73,7 @@ export class Retirement {
     const { node } = this.#node.options
     await this.#marker.set(true)
     try {
-      await this.#placement.retire(node)
+      await this.#placement.apply({ kind: 'retire', node })
     } catch (cause) {
       if (!(cause instanceof PlacementError)) throw cause
       throw new NodeError('NODE_NOT_HANDED_OVER', `the node cannot be retired: ${cause.message}`, { cause })

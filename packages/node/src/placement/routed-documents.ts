@@ -1,42 +1,29 @@
 /** Reads and writes documents that a placement rule applies to, wherever they are stored. */
 import type { ChangeHeader, Doc, SchemaDoc } from '@joinery/core'
-import { type Access, type PlacedEngine, PlacementError } from '@joinery/sync/placement'
+import { type Access, PlacementError } from '@joinery/sync/placement'
 import type { WriteChange } from '@joinery/sync/replication'
 import { checkDocumentName } from '../current-incarnations.ts'
 import { NodeError } from '../errors.ts'
 import type { NodeParts } from '../node-parts.ts'
 import type { OnAdmitted } from '../outcomes.ts'
 import { currentRemarks } from '../remarks.ts'
+import type { AwaitCopy } from '../second-copies.ts'
 
 export class RoutedDocuments {
   readonly #node: NodeParts
-  readonly #placed: PlacedEngine
 
-  constructor(node: NodeParts, placed: PlacedEngine) {
-    this.#placed = placed
+  constructor(node: NodeParts) {
     this.#node = node
   }
 
-  async edit(document: string, write: WriteChange, replicated: boolean): Promise<readonly ChangeHeader[]> {
-    if (replicated && this.#placed.ownersOf(document)?.length === 1) return await this.#editOnlyCopy(document, write)
-    const { outcomes, documents } = this.#node
-    let replication: Promise<void> | undefined
+  async edit(document: string, write: WriteChange, awaitCopy: AwaitCopy | undefined): Promise<readonly ChangeHeader[]> {
     // The engine can report the second copy together with the first, before an `await` would resume.
-    const headers = await this.#access(document, { kind: 'edit', write, replicated }, (admitted) => {
+    const headers = await this.#access(document, { kind: 'edit', write, replicated: !!awaitCopy }, (admitted) => {
       const last = admitted.at(-1)
-      if (replicated && last) replication = outcomes.replication({ document, incarnation: last.incarnation }, last)
+      if (last) awaitCopy?.({ document, incarnation: last.incarnation }, last)
     })
-    if (headers.length > 0) documents.changed(document, 'local')
-    await replication
+    if (headers.length > 0) this.#node.documents.changed(document, 'local')
     return headers
-  }
-
-  /** Stores the change, and fails without waiting for a second copy that no node would make. */
-  async #editOnlyCopy(document: string, write: WriteChange): Promise<readonly ChangeHeader[]> {
-    const headers = await this.edit(document, write, false)
-    if (headers.length === 0) return headers
-    const message = `the change is stored, but ${JSON.stringify(document)} has only one owner: its rule needs more copies or nodes`
-    throw new NodeError('NODE_NOT_REPLICATED', message)
   }
 
   async submit(document: string, changes: readonly Uint8Array[]): Promise<void> {

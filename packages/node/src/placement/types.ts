@@ -14,12 +14,15 @@ export interface NodePlacementStatus extends PlacementStatus {
  * like a document. An invalid change rejects with `PLACEMENT_INVALID` and has no effect.
  */
 export interface NodePlacement {
-  /** Adds a rule, or replaces the one with the same pattern. Refused while a connected peer cannot follow rules. */
+  /** Adds a rule, or replaces the one with the same pattern. Refused if it names more copies than it has nodes. */
   place(rule: PlacementRule): Promise<void>
   /** Removes a rule. Its documents then follow the next most specific rule, or are copied to all nodes. */
   unplace(pattern: string): Promise<void>
-  /** Moves all shards of a node to other nodes. The node does not have to be running. */
-  retire(node: string): Promise<void>
+  /**
+   * Moves all shards of a node to other nodes. Without `acceptLoss`, that is refused if a rule would lack copies that it
+   * names, or if the node is down and may have the only copy of a shard.
+   */
+  retire(node: string, options?: { readonly acceptLoss?: boolean }): Promise<void>
   /** Lets a retired node own shards again. */
   declare(node: string): Promise<void>
   /** Returns the nodes that should store a document, or undefined if no rule applies and all nodes store it. */

@@ -66,6 +66,7 @@ export class NodeEngine {
     damaged: ({ life }) => this.#damaged(life),
     peer: (peer) => this.#peer(peer),
     doorbell: ({ node }) => this.#membership.knows(node) && this.#rounds.notified(node),
+    flush: () => this.#pusher.hurry(),
     presence: ({ state }) => this.#presence.set(state),
     leave: () => {
       this.#membership.leave()

@@ -50,6 +50,8 @@ export type Input =
   | { readonly type: 'message'; readonly from: NodeId; readonly bytes: Uint8Array }
   /** External gossip reports that a node has new data. The engine compares digests with it after a short delay. */
   | { readonly type: 'doorbell'; readonly node: NodeId }
+  /** Pushes the batched changes now, because a caller waits for their second copy. */
+  | { readonly type: 'flush' }
   /** The timer requested by a `wake` output has fired. Premature or repeated wakes are harmless. */
   | { readonly type: 'wake' }
   /** Change or create a document. `write` is called once, possibly later, and not at all if the edit is refused. */

@@ -60,9 +60,7 @@ async function start(
     },
   )
   return {
-    join: (address) => catalog.node.join(address),
-    status: () => catalog.node.status(),
-    roster: rosterOf(catalog.node),
+    node: catalog.node,
     sharding: catalogSharding(catalog),
     metrics: catalogMetrics(() => catalog.status()),
     serve: (api) => serveCatalog({ ...api, catalog, site: consoleSite('catalog') }),

@@ -3,7 +3,7 @@ import { statfs } from 'node:fs/promises'
 import { cpus, freemem, loadavg, totalmem } from 'node:os'
 import {
   clusterMetrics,
-  clusterRoster,
+  clusterNode,
   clusterSharding,
   createCluster,
   type NodeUsage,
@@ -43,9 +43,7 @@ async function start({ name, region, heartbeat }: ClusterStartOptions, parts: Ho
   const cluster = createCluster({ ...parts, limits, nodeId: name, region, usage: usageReader() })
   await cluster.start()
   return {
-    join: (address) => cluster.join(address),
-    status: () => cluster.status(),
-    roster: clusterRoster(cluster) as NodeRoster,
+    node: clusterNode(cluster),
     sharding: clusterSharding(cluster),
     metrics: clusterMetrics(() => cluster.stats()),
     serve: (api) => serveCluster({ ...api, cluster, site: consoleSite('cluster') }),

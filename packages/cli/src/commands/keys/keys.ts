@@ -67,7 +67,7 @@ function withKeys(
   open: (url: StoreUrl, stderr: Output) => Promise<Store>,
   run: (admin: OpenedAdmin) => Promise<void>,
 ): Promise<void> {
-  return withAdmin({ url: storeOrObject(options, environment), access: 'change', open }, environment, (admin) => {
+  return withAdmin({ url: storeOrObject(options, environment), access: 'keys', open }, environment, (admin) => {
     environment.stderr.write(admin.notices.unserved ?? '')
     return run(admin)
   })

@@ -1,6 +1,6 @@
 /** The options of `joinery node place` and related commands. */
 import type { Command } from 'commander'
-import { dryRunFlag, nodeChanges, ruleFlags } from '../../nodes/placement-flags.ts'
+import { addNodeChanges, dryRunFlag, ruleFlags } from '../../nodes/placement-flags.ts'
 import type { Environment } from '../../process/environment.ts'
 import type { RequestFlags } from './ask.ts'
 import type { ChangeFlags, RuleFlags } from './placement.ts'
@@ -22,9 +22,5 @@ export function addPlacement(command: (name: string, description: string) => Com
   command('owners', 'list the nodes that should store a document')
     .argument('<document>')
     .action(async (document: string, flags: RequestFlags) => (await load()).printOwners(document, flags, environment))
-  for (const [kind, description] of nodeChanges) {
-    changing(kind, description)
-      .argument('<node>')
-      .action(async (node: string, flags: ChangeFlags) => (await load()).change({ kind, node }, flags, environment))
-  }
+  addNodeChanges<ChangeFlags>(command, async (change, flags) => (await load()).change(change, flags, environment))
 }

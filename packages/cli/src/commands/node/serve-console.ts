@@ -11,9 +11,8 @@ import {
 } from '@joinery/http'
 import { type JoineryNode, placementOf, rosterOf, withRemarks } from '@joinery/node'
 import { nodeReceipts } from '@joinery/node/internal'
-import type { Scheduler, Store } from '@joinery/sync'
+import type { Scheduler } from '@joinery/sync'
 import { z } from 'zod'
-import { openHostKeys } from '../../nodes/host-keys.ts'
 import type { Environment } from '../../process/environment.ts'
 import { consoleSite } from '../../serving/console.ts'
 import { readTls, type TlsOptions } from '../../serving/tls.ts'
@@ -29,14 +28,13 @@ export interface ConsoleOptions extends TlsOptions {
   readonly insecure: boolean
 }
 
-interface ConsoleParts extends Pick<ServeApiOptions, 'logger' | 'metrics' | 'scheduler'> {
+interface ConsoleParts extends Pick<ServeApiOptions, 'keys' | 'logger' | 'metrics' | 'scheduler'> {
   readonly node: JoineryNode
-  readonly store: Store
 }
 
 export async function serveConsole(
   options: ConsoleOptions,
-  { node, store, ...parts }: ConsoleParts,
+  { node, ...parts }: ConsoleParts,
   { random, nowMs, version }: Environment,
 ): Promise<RunningHost> {
   const { scheduler } = parts
@@ -45,7 +43,6 @@ export async function serveConsole(
     address: options.http,
     insecure: options.insecure,
     tls: await readTls(options),
-    keys: await openHostKeys({ store, random, now: nowMs }),
     site: consoleSite('node'),
     now: () => scheduler.nowMs(),
     random,

@@ -20,6 +20,8 @@ import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { tryListening } from '@joinery/transport/tcp'
 import { awaitPeers } from '../../nodes/await-peers.ts'
+import { replicateKeys } from '../../nodes/host-keys.ts'
+import { openKeyRing } from '@joinery/server'
 import { serveBackups } from '../../nodes/backup-socket.ts'
 import { openOrRebuild } from '../../nodes/damaged.ts'
 import { peeringOf } from '../../nodes/peering.ts'
@@ -53,7 +55,8 @@ export async function startCommand(options: StartOptions, environment: Environme
   const rebuilding = { rebuild: options.rebuild, hasPeers: options.join.length > 0, peersOption: '--join' } as const
   await Promise.all(options.listen.map(tryListening))
   const store = await openOrRebuild(url, { ...rebuilding, logger, nowMs: wallMs() }, openStore)
-  const backups = await serveBackups(url, { store, logger }, environment)
+  const ring = await openKeyRing({ store, random: randomBytes, now: wallMs })
+  const backups = await serveBackups(url, { store, keys: ring, logger }, environment)
   try {
     let leaving = (): void => {}
     const left = new Promise<'leave'>((resolve) => {
@@ -81,14 +84,15 @@ export async function startCommand(options: StartOptions, environment: Environme
     ]
     const text = async (): Promise<string> => (await Promise.all(all.map((each) => each.text()))).join('')
     const served = { node, logger, metrics: { text } }
+    using keys = replicateKeys(node, ring, logger)
     let socket: NodeControl
     let host: RunningHost | undefined
     try {
       for (const address of options.join) node.join(address)
-      await awaitPeers(rosterOf(node))
+      await awaitPeers(rosterOf(node), keys)
       if (options.http !== undefined) {
         const { serveConsole } = await import('./serve-console.ts')
-        host = await serveConsole({ ...options, http: options.http }, { ...served, store, scheduler }, environment)
+        host = await serveConsole({ ...options, http: options.http }, { ...served, keys, scheduler }, environment)
       }
       socket = await serveNodeControl(control, { ...served, wallMs, onLeave: leaving })
     } catch (error) {

@@ -93,6 +93,10 @@ export class Pusher {
     else if (this.#news.length === 1) this.#flushMs = Math.max(this.#context.nowMs, this.#flushedMs + batchMs)
   }
 
+  hurry(): void {
+    if (this.#news.length > 0) this.#flushMs = this.#context.nowMs
+  }
+
   #noteLarge({ replica, part: { via, knows } }: News): void {
     if (via === undefined) this.#awaitShown(knows.map((entry) => ({ replica, entry })))
   }

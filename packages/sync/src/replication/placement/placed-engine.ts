@@ -20,18 +20,19 @@ import { Finder } from './finder.ts'
 import { Forwarding } from './forwarding.ts'
 import { HandOver } from './hand-over.ts'
 import { Holdings } from './holdings.ts'
-import { Layout } from './layout.ts'
+import { Layout, type Placement } from './layout.ts'
 import { serveBorrowers } from './lender.ts'
 import { Lister } from './lister.ts'
 import {
   changePlacement,
   introduce,
+  isCommonKey,
   isPlacementKey,
   openPlacement,
   placementKey,
   readPlacement,
 } from './placement-document.ts'
-import { planOf, warningsOf } from './plan.ts'
+import { planOf, requireCopies, warningsOf } from './plan.ts'
 import type {
   PlacedInput,
   PlacedOptions,
@@ -122,6 +123,15 @@ export class PlacedEngine {
     return rule && owners
   }
 
+  /** Whether the changes of a document are left to anti-entropy. */
+  isLazy(document: string): boolean {
+    return this.#site.layout.shardOf(document).rule?.lazy === true
+  }
+
+  isResponsive(node: NodeId): boolean {
+    return this.#site.isResponsive(node)
+  }
+
   /** Returns the actor for a stored document: the node's own, unless it may have removed an earlier copy. */
   actorFor(document: string, own: Actor, incarnation?: string): Actor {
     const site = this.#site
@@ -140,12 +150,19 @@ export class PlacedEngine {
 
   /** Returns what a change would do now. Throws `PLACEMENT_INVALID` or `REPLICATION_DAMAGED`. */
   plan(...changes: readonly PlacementChange[]): PlacementPlan {
+    return planOf(this.#site.layout, new Layout(this.draft(...changes), ''))
+  }
+
+  /** Returns the placement after some changes. Throws like `plan`, also if a rule would lack copies that it names. */
+  draft(...changes: readonly PlacementChange[]): Placement {
     const { layout, options, parts, isBlind } = this.#site
     if (isBlind) throw unreadablePlacement()
     const stored = parts.documents.index.peek(placementKey)?.document
     const draft = openPlacement(stored === undefined ? [] : [stored.snapshot()], options.newActor())
     for (const change of changes) changePlacement(draft, change, parts.membership.members)
-    return planOf(layout, new Layout(readPlacement(draft), ''))
+    const placement = readPlacement(draft)
+    if (!changes.some((change) => change.kind === 'retire' && change.acceptLoss)) requireCopies(layout.placement, placement)
+    return placement
   }
 
   /** Like `NodeEngine.handle`. */
@@ -260,7 +277,7 @@ export class PlacedEngine {
   #open(key: IncarnationKey, parts: readonly Uint8Array[], choice: ActorChoice): SchemaDoc {
     const { options } = this.#site
     if (isPlacementKey(key)) return openPlacement(parts, options.newActor())
-    const actor = this.#borrowed.actorOf(key)
+    const actor = isCommonKey(key) ? options.newActor() : this.#borrowed.actorOf(key)
     return actor === undefined ? options.open(key, parts, choice) : options.openBorrowed(key, parts, actor)
   }
 

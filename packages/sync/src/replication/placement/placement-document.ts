@@ -14,6 +14,13 @@ export function isPlacementKey({ document, incarnation }: IncarnationKey): boole
   return incarnation === placementKey.incarnation && document === placementKey.document
 }
 
+const COMMON = 'common'
+
+/** Names a document of the host itself. All nodes store it whatever the rules say, and it cannot be deleted. */
+export const commonKey = (document: string): IncarnationKey => ({ document, incarnation: COMMON })
+
+export const isCommonKey = ({ incarnation }: IncarnationKey): boolean => incarnation === COMMON
+
 const FIELDS = { rules: orMap(lww<JsonValue>()), nodes: orMap(lww<JsonValue>()), retired: orMap(lww<JsonValue>()) }
 const schema = defineSchema(FIELDS)
 

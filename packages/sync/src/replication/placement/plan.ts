@@ -1,5 +1,6 @@
 /** Compares two layouts, to tell an operator what a change does to the data. */
-import { allows, bucketsOf, copiesOf, type DeclaredNode, type Layout, type Shard } from './layout.ts'
+import { PlacementError } from './errors.ts'
+import { allows, bucketsOf, copiesOf, type DeclaredNode, eligible, type Layout, type Placement, type Shard } from './layout.ts'
 import type { PlacementPlan, PlacementRule, PlannedMove } from './ports.ts'
 
 /** Where the documents of one pattern are under one layout. */
@@ -20,6 +21,19 @@ export function planOf(before: Layout, after: Layout): PlacementPlan {
   return {
     moves: sides.map((each) => moveOf(...each)).filter(({ shardsMoved }) => shardsMoved > 0),
     warnings: sides.flatMap((each) => [warningOf(...each) ?? [], shortageOf(...each) ?? []].flat()),
+  }
+}
+
+/** Throws `PLACEMENT_INVALID` if a change leaves a rule with fewer nodes than the copies that it names. */
+export function requireCopies(before: Placement, after: Placement): void {
+  const earlier = new Map(before.rules.map((rule) => [rule.pattern, rule]))
+  for (const rule of after.rules) {
+    const { pattern, copies = 0 } = rule
+    const { length } = eligible(rule, after.nodes)
+    const old = earlier.get(pattern)
+    if (length >= copies || (old?.copies === copies && eligible(old, before.nodes).length <= length)) continue
+    const remedy = old?.copies === copies ? 'add a node, lower the copies, or retire with --accept-loss' : 'add a node, or lower the copies'
+    throw new PlacementError('PLACEMENT_INVALID', `the documents of ${JSON.stringify(pattern)} would get only ${length} of ${copies} copies: ${remedy}`)
   }
 }
 

@@ -31,8 +31,8 @@ export type PlacementChange =
   /** Adds or replaces a rule, and declares all running members that were never declared. */
   | { readonly kind: 'place'; readonly rule: PlacementRule }
   | { readonly kind: 'unplace'; readonly pattern: string }
-  /** Takes all shards from a node, until it is declared again. */
-  | { readonly kind: 'retire'; readonly node: NodeId }
+  /** Takes all shards from a node, until it is declared again. With `acceptLoss`, even if that costs data or copies. */
+  | { readonly kind: 'retire'; readonly node: NodeId; readonly acceptLoss?: boolean }
   /** Reverses `retire`. New nodes declare themselves. */
   | { readonly kind: 'declare'; readonly node: NodeId }
 

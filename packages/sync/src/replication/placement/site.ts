@@ -8,7 +8,7 @@ import { Caller } from './caller.ts'
 import { Coverage } from './coverage.ts'
 import { DropHistory } from './drop-history.ts'
 import { allows, isOwner, Layout, type Shard } from './layout.ts'
-import { isPlacementKey } from './placement-document.ts'
+import { isCommonKey, isPlacementKey } from './placement-document.ts'
 import type { PlacedOptions, PlacedOutput } from './ports.ts'
 import { isOrphan } from './replicas.ts'
 import { Delays } from './tasks.ts'
@@ -49,7 +49,7 @@ export class Site implements Distribution {
   }
 
   shardOf(key: IncarnationKey): Shard {
-    return isPlacementKey(key) ? this.layout.common : this.layout.shardOf(key.document)
+    return isPlacementKey(key) || isCommonKey(key) ? this.layout.common : this.layout.shardOf(key.document)
   }
 
   owns(shard: Shard): boolean {
@@ -94,7 +94,7 @@ export class Site implements Distribution {
   }
 
   accepts(key: IncarnationKey, isTombstone: boolean): boolean {
-    if (isPlacementKey(key)) return !isTombstone
+    if (isPlacementKey(key) || isCommonKey(key)) return !isTombstone
     if (this.isBlind || this.dropping.has(key.document)) return false
     if (!isTombstone && isOrphan(this, key)) return false
     if (this.awaitedCredits.has(key.document)) return true

@@ -1,6 +1,7 @@
 /** Nodes of different releases must compute the same owners, and read each other's calls. */
 import { seededRandom } from '@joinery/testing'
 import { expect, it } from 'vitest'
+import { survey } from '../../../src/replication/catch-up/wire.ts'
 import type { Codec } from '../../../src/replication/messages/codecs.ts'
 import { Layout } from '../../../src/replication/placement/layout.ts'
 import { hashName, ownerChoice } from '../../../src/replication/placement/owners.ts'
@@ -101,7 +102,11 @@ it('encodes calls as the protocol specifies', () => {
   )
   expectBytes(match.argument, { version: 'a', shard: 2, items: [{ low: 4, high: 5 }] }, '0161 02 01 0400000005000000')
   expectBytes(match.result, { equal: [true, false], wantsContent: true }, '020100 01')
-  expectBytes(borrow.result, { state: 'changes', key, parts: [bytes], silent: ['n'] }, '02 01640131 010109 01016e')
+  expectBytes(borrow.result, { state: 'changes', key, parts: [bytes], silent: ['n'], isBehind: true }, '02 01640131 010109 01016e 01')
+  const samples = [{ shard: 2, root: { low: 4, high: 5 }, cells: [] }]
+  expectBytes(survey.argument, { version: 'a', samples }, '0161 01 02 0400000005000000 00')
+  const targets = [{ key, ended: true, entries: [] }]
+  expectBytes(survey.result, [{ isCurrent: true, state: 'listed', targets }], '01 01 00 01 01640131 01 00')
   expectBytes(complete.argument, { version: 'a', slices: [{ pattern: 2, buckets: [0, 255] }] }, '0161 01 02 02 00 ff01')
   expectBytes(heir.argument, { version: 'a', key }, '0161 01640131')
   expectBytes(heir.result, [], '00')
