@@ -139,8 +139,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: 'a has not received the data of its cluster'
-              action: 'Its responses are incomplete. Check that it can reach a node that has synced.'
+              summary: 'a has not caught up with its cluster'
+              action: 'It refuses requests, or its responses may be outdated. Check that it can reach the other owners of its data.'
   - interval: 1m
     input_series:
       - series: 'joinery_node_shards_lost{instance="a"}'

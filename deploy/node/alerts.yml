@@ -73,8 +73,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} has not received the data of its cluster'
-          action: 'Its responses are incomplete. Check that it can reach a node that has synced.'
+          summary: '{{ $labels.instance }} has not caught up with its cluster'
+          action: 'It refuses requests, or its responses may be outdated. Check that it can reach the other owners of its data.'
       - alert: JoineryNodeShardsLost
         expr: >-
           joinery_node_shards_lost > 0

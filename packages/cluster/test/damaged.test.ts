@@ -30,6 +30,7 @@ test('a node starts without lost documents, and receives them from the others', 
     await a.updateVm('vm-1', { status: 'running' })
     await a.addToCounter('starts', 3)
   })
+  b.isolate(true)
   const again = await network.start({
     nodeId: 'a',
     region: 'elsewhere',
@@ -38,6 +39,7 @@ test('a node starts without lost documents, and receives them from the others', 
   })
   expect([again.getVm('vm-1'), (await again.stats()).cluster.counters]).toEqual([undefined, 0])
   expect(await code(again.updateVm('vm-1', { status: 'stopped' }))).toBe('REPLICATION_DAMAGED')
+  b.isolate(false)
   again.join(b.status().address)
   await until(() => again.getVm('vm-1')?.status === 'running', 'the machine is there again')
   await until(() => b.getNode('a')?.region === 'elsewhere', 'the node says where it is now')

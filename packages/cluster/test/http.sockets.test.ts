@@ -4,7 +4,7 @@ import { memoryStore } from '@joinery/storage/memory'
 import { StoreError } from '@joinery/sync'
 import { expect, test } from 'vitest'
 import { tokenErrors } from '../../http/src/tokens/errors.ts'
-import { type Cluster, clusterErrors, clusterLimits } from '../src/index.ts'
+import { type Cluster, clusterErrors, clusterLimits, clusterRoster } from '../src/index.ts'
 import { storeWith, testNetwork, until } from './clusters.ts'
 import { ask, serve } from './hosts.ts'
 
@@ -238,6 +238,9 @@ test('a consistency token carries an assignment, its machine and earlier writes 
   const network = testNetwork()
   const [a, b] = [await network.start({ nodeId: 'a' }), await network.start({ nodeId: 'b' })]
   const [first, second] = [await serve(a), await serve(b)]
+  b.join(a.status().address)
+  await clusterRoster(b)?.caughtUp(60_000)
+  a.isolate(true)
   let token = 'new'
   const send = async (url: string, { body = '', timeout = '30000' } = {}) => {
     const headers = {
@@ -256,7 +259,7 @@ test('a consistency token carries an assignment, its machine and earlier writes 
   expect(refused).toMatchObject({ status: 503, code: 'TOKEN_TIMEOUT' })
   expect(await send(`${second.url}/v1/vms`, { timeout: '30001' })).toMatchObject({ status: 400 })
   const waiting = send(`${second.url}/v1/vms`)
-  b.join(a.status().address)
+  a.isolate(false)
   expect(await waiting).toMatchObject({ vms: [{ id: 'db' }, { status: 'running', nodeId: 'a', region: 'region-a' }] })
   token = token.slice(0, -2)
   expect(await send(`${second.url}/v1/vms`)).toMatchObject({ status: 400, code: 'TOKEN_INVALID' })

@@ -2,6 +2,7 @@
  * The malicious member of the simulator, over real sockets and with real keys: it is on the list, answers as a node
  * does, and beside that sends whatever might do harm. What it sends is refused, and the others have what they wrote.
  */
+import { REQUEST, RESPONSE } from '../../sync/src/replication/placement/wire.ts'
 import { randomBytes } from 'node:crypto'
 import { replicaOf } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
@@ -53,7 +54,8 @@ function intrude(transport: NodeTransport, incarnations: readonly IncarnationKey
   })
   transport.open = (events) => {
     answer = events.message
-    return open({ ...events, message: (from, bytes) => intruder.handle(from, bytes) })
+    const isCall = (bytes: Uint8Array) => bytes[1] === REQUEST || bytes[1] === RESPONSE
+    return open({ ...events, message: (from, bytes) => (isCall(bytes) ? answer(from, bytes) : intruder.handle(from, bytes)) })
   }
   return intruder
 }

@@ -101,20 +101,20 @@ test('takes bodies as long as they may be, and none that is longer or no array',
 })
 
 test('only so many wait for their confirmation', async () => {
-  const outcomes = new Outcomes(scheduler, { replicationWaitersMax: 2, replicationMsMax: 60_000 })
+  const outcomes = new Outcomes(scheduler, { replicationWaitersMax: 2 })
   const incarnation = { document: 'page', incarnation: '1' }
   const header = { actor: 'a~AAAAAAAAAAAAAAAA', first: 1, length: 2 } as never
   const waiting = [
-    outcomes.replication(incarnation, header),
-    outcomes.replication({ ...incarnation, incarnation: '2' }, header),
+    outcomes.replication(incarnation, header, 60_000),
+    outcomes.replication({ ...incarnation, incarnation: '2' }, header, 60_000),
   ]
-  await expect(outcomes.replication(incarnation, header)).rejects.toMatchObject({ code: 'NODE_NOT_REPLICATED' })
+  expect(await outcomes.replication(incarnation, header, 60_000)).toMatchObject({ code: 'NODE_NOT_REPLICATED' })
   const told = { type: 'replicated', life: incarnation, actor: 'a~AAAAAAAAAAAAAAAA', by: 'b' } as const
   outcomes.replicated({ ...told, counter: 1 } as never)
   outcomes.replicated({ ...told, counter: 2 } as never)
-  await waiting[0]
+  expect(await waiting[0]).toBeUndefined()
   outcomes.stop()
-  await expect(waiting[1]).rejects.toMatchObject({ code: 'NODE_STOPPED' })
+  expect(await waiting[1]).toMatchObject({ code: 'NODE_STOPPED' })
 })
 
 test('consistency tokens pass through the socket', async () => {

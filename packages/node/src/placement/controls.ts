@@ -1,5 +1,5 @@
 /** Implements `NodePlacement`. */
-import type { Listing, PlacedEngine, PlacementChange, PlacementPlan, PlacementRule } from '@joinery/sync/placement'
+import { type Listing, type PlacedEngine, type PlacementChange, PlacementError, type PlacementPlan, type PlacementRule } from '@joinery/sync/placement'
 import { checkDocumentName } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
 import { addRemarks } from '../remarks.ts'
@@ -99,7 +99,8 @@ export class Controls implements NodePlacement {
     return status && { ...status, isErasing, ...(residue !== undefined && { residue }) }
   }
 
-  async #change(change: PlacementChange): Promise<void> {
+  /** Makes a change without checking what it costs. */
+  async apply(change: PlacementChange): Promise<void> {
     await this.#node.ask((ticket) => ({ type: 'change-placement', ticket, change }))
   }
 }

@@ -1,6 +1,6 @@
 /** `joinery catalog serve`: runs a catalog node and its HTTP API. */
 import { catalogMetrics, catalogSharding, serveCatalog, startCatalog } from '@joinery/catalog'
-import { clusterKeys, rosterOf } from '@joinery/node'
+import { clusterKeys } from '@joinery/node'
 import { openStore, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import type { Store } from '@joinery/sync'
 import { UsageError } from '../../failures/failure.ts'

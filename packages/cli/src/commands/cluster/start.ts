@@ -9,7 +9,6 @@ import {
   type NodeUsage,
   serveCluster,
 } from '@joinery/cluster'
-import type { NodeRoster } from '@joinery/node'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'
 import { openOrRebuild } from '../../nodes/damaged.ts'
 import { peeringOf } from '../../nodes/peering.ts'
