@@ -152,7 +152,7 @@ test('a change of the rule can be planned, and an impossible one is refused', as
 })
 
 test('machines move to the region of their node, and the API still answers for all', async () => {
-  const { a, b, first } = await sharded({ copies: 2, ownRegion: true })
+  const { a, b, first } = await sharded({ ownRegion: true })
   await ask(first, 'PUT', '/v1/nodes/host0', { region: 'us' })
   for (const node of ['host1', 'host2', 'host3']) await ask(first, 'PUT', `/v1/nodes/${node}`, { region: 'eu' })
   const stored = async () => await Promise.all([a, b].map(async (each) => (await each.stats()).cluster.vms))

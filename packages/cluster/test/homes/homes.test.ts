@@ -124,7 +124,8 @@ test('a node that may have the only copy is retired only if the loss is accepted
   const world = await placed()
   const sharding = clusterSharding(world.host('eu1'))
   await world.stop('us2')
-  const short = await world.finish(sharding.plan({ kind: 'retire', node: 'us2' }))
+  await expect(world.finish(sharding.plan({ kind: 'retire', node: 'us2' }))).rejects.toThrow('only 1 of 2 copies')
+  const short = await world.finish(sharding.plan({ kind: 'retire', node: 'us2', acceptLoss: true }))
   expect(short.warnings).toEqual([expect.stringContaining('only 1 of 2 copies')])
 
   await world.stop('us1')
@@ -133,7 +134,7 @@ test('a node that may have the only copy is retired only if the loss is accepted
   expect(warnings).toContainEqual(expect.stringMatching(/us1, us2 may have the data, which cannot move/))
   await expect(world.finish(sharding.change({ kind: 'retire', node: 'us1' }))).rejects.toMatchObject({
     code: 'PLACEMENT_INVALID',
-    message: expect.stringContaining('us1, us2 may have the data'),
+    message: expect.stringContaining('us1 may have the data'),
   })
   for (const node of ['us1', 'us2']) await world.finish(sharding.change({ kind: 'retire', node, acceptLoss: true }))
   const eu = gatherCluster(world.host('eu2'))

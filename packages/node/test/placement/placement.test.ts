@@ -133,7 +133,7 @@ it('reports shards with too few copies until their rule is removed', async () =>
   const placement = vi.fn()
   const { tokyo } = await threeNodes({ observer: { placement } })
   const metrics = placementMetrics(placementOf(tokyo))
-  await placementOf(tokyo).place({ ...inEurope, copies: 3 })
+  await placementOf(tokyo).place({ pattern: 'eu/*', regions: inEurope.regions })
   expect(await metrics.text()).toContain('joinery_node_shards_under_replicated{rule="eu/*"} 256\n')
   expect(placement).toHaveBeenCalledWith({ type: 'copies', underReplicated: 256, unavailable: 0 })
   await placementOf(tokyo).unplace('eu/*')
