@@ -45,6 +45,7 @@ test.each([
   const a = await start('a', { listen: seed })
   await expect.poll(b.ready).toEqual({ status: 'ready' })
   expect((await b.run(list)).stderr).toBe('')
+  await expect.poll(async () => (await b.run('may-stop')).stdout).toBe('The node may be stopped.\n')
   expect((await b.run('forget', 'a')).stderr).toContain('"a" is running')
   await a.stop()
   await expect.poll(async () => (await b.run('forget', 'a')).code).toBe(0)
@@ -91,7 +92,9 @@ test.each([
   const b = await start('b', { listen: first.address })
   expect(await b.ready()).toEqual({ status: 'ready', sync: 'catching-up' })
   expect(await b.run(...words)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('not caught up') })
+  expect(await b.run('may-stop')).toMatchObject({ code: 2, stderr: expect.stringContaining('caught up: a') })
   await start('a', { listen: a.address })
+  await expect.poll(async () => (await b.run('may-stop')).code).toBe(0)
   await expect.poll(async () => (await b.run(...words)).code).toBe(0)
 })
 

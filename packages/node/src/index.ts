@@ -12,6 +12,7 @@ export {
   type PlannedMove,
   type RuleStatus,
 } from '@joinery/sync/placement'
+export type { StopCheck } from '@joinery/sync/placement'
 export type { MemoryUse, RosterEntry, SyncState } from '@joinery/sync/replication'
 export { keyAuthentication, secretAuthentication } from '@joinery/transport/nodes'
 export { nodeScheduler } from '@joinery/transport/scheduler'

@@ -1,5 +1,5 @@
-/** `roster`, `forget` and `accept-loss`, for nodes, clusters and catalogs. */
-import type { NodePlacementStatus, RosterStatus } from '@joinery/node'
+/** `roster`, `may-stop`, `forget` and `accept-loss`, for nodes, clusters and catalogs. */
+import type { NodePlacementStatus, RosterStatus, StopCheck } from '@joinery/node'
 import type { Command } from 'commander'
 import type { Environment } from '../process/environment.ts'
 import { printLine } from '../process/output.ts'
@@ -9,6 +9,7 @@ import type { QueryOptions } from '../remote/host-api.ts'
 interface RosterClient {
   status(): Promise<RosterStatus>
   forget(node: string): Promise<unknown>
+  checkStop(): Promise<StopCheck>
   acceptLoss(): Promise<unknown>
   placement?(): Promise<NodePlacementStatus | undefined>
 }
@@ -23,6 +24,11 @@ export function addRoster<Flags extends { readonly json: boolean }>(
     const roster = await (await clientOf(flags)).status()
     const { printRoster } = await import('./roster.ts')
     printRoster(stdout, roster, flags.json)
+  })
+  command('may-stop', 'fail unless other nodes have a current copy of all that this node stores').action(async (flags: Flags) => {
+    const check = await (await clientOf(flags)).checkStop()
+    const { printStopCheck } = await import('./roster.ts')
+    printStopCheck(stdout, check, flags.json)
   })
   command('forget', 'remove a node that will not return from the roster')
     .argument('<node>')
@@ -47,6 +53,7 @@ export async function rosterOverHttp(target: QueryOptions, path: string): Promis
   const api = (await import('../remote/host-api.ts')).hostApi(target)
   return {
     status: () => api.get(path),
+    checkStop: () => api.get(`${path}/may-stop`),
     forget: (node) => api.send('DELETE', `${path}/${encodeURIComponent(node)}`),
     acceptLoss: () => api.send('POST', `${path}/accept-loss`),
     placement: async () =>

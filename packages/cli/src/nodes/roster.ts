@@ -1,5 +1,6 @@
 /** Shows the roster of a node, a cluster or a catalog, and warns of the data that it says is missing. */
-import type { RosterNode, RosterStatus, SyncState } from '@joinery/node'
+import type { RosterNode, RosterStatus, StopCheck, SyncState } from '@joinery/node'
+import { UsageError } from '../failures/failure.ts'
 import { type Output, printLine } from '../process/output.ts'
 import { printable } from '../process/printable.ts'
 
@@ -29,6 +30,17 @@ export function printWarnings(stderr: Output, roster: RosterStatus): void {
 export function printRoster(stdout: Output, roster: RosterStatus, json: boolean): void {
   if (json) printLine(stdout, roster)
   else for (const node of roster.nodes) printLine(stdout, printable(nodeLine(node)))
+}
+
+/** Throws unless the node may be stopped, so that a script can wait for success. */
+export function printStopCheck(stdout: Output, check: StopCheck, json: boolean): void {
+  const { mayStop, shards, nodes } = check
+  if (json || mayStop) printLine(stdout, json ? check : 'The node may be stopped.')
+  if (mayStop) return
+  throw new UsageError(
+    `no other node has a current copy of ${shards === 1 ? 'a shard' : `${shards} shards`} of this node`,
+    nodes.length > 0 ? printable(`Wait until these nodes run and have caught up: ${nodes.join(', ')}`) : 'That data is unavailable while the node is stopped.',
+  )
 }
 
 function nodeLine({

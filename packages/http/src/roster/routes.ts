@@ -33,6 +33,7 @@ interface Remarks {
 interface Roster {
   readonly state: SyncState
   status(): object
+  checkStop(): Promise<object>
   acceptLoss(): Promise<void>
   forget(node: string): Promise<void>
 }
@@ -53,7 +54,7 @@ export function fitStateOf(served: ServedRoster): SyncState | undefined {
 
 /** Refuses requests to a node that lacks its cluster's data, and adds the headers that qualify a response. */
 export function syncGuard(served: ServedRoster): MiddlewareHandler<HttpEnv> {
-  const statusPaths = new Set([served.path, ...served.statusPaths])
+  const statusPaths = new Set([served.path, `${served.path}/may-stop`, ...served.statusPaths])
   return async (c, next) => {
     const state = served.get()?.state ?? 'synced'
     if (state !== 'synced' && state !== 'standalone') c.header(SYNC_HEADER, state)
@@ -77,6 +78,13 @@ export function addRoster<Code extends string>(to: Endpoints<Code>, served: Serv
     description: `Unless \`state\` is \`synced\` or \`standalone\`, all responses have it in ${SYNC_HEADER}.`,
     returns: rosterSchema,
     handle: () => running().status(),
+  })
+  addJsonEndpoint(to, `GET ${served.path}/may-stop`, {
+    operationId: 'checkStop',
+    summary: 'Check whether this node may be stopped now',
+    description: '`shards` counts its shards of which no other node has a current copy, and `nodes` names their owners.',
+    returns: z.object({ mayStop: z.boolean(), shards: z.number().int(), nodes: z.array(z.string()) }),
+    handle: () => running().checkStop(),
   })
   addJsonEndpoint(to, `POST ${served.path}/accept-loss`, {
     operationId: 'acceptLoss',

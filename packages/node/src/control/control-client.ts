@@ -2,7 +2,7 @@
 import { askControl, type ControlCall, ControlVersionError, readText } from '@joinery/control'
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
-import type { CollectionStatus, Listing, PlacementChange, PlacementPlan } from '@joinery/sync/placement'
+import type { CollectionStatus, Listing, PlacementChange, PlacementPlan, StopCheck } from '@joinery/sync/placement'
 import { NodeError, NodeRefusal } from '../errors.ts'
 import type { NodePlacementStatus } from '../placement/types.ts'
 import type { RosterStatus } from '../roster/types.ts'
@@ -91,6 +91,8 @@ export interface RosterControlClient {
   forget(node: string): Promise<void>
   /** Stops reporting the shards that were lost with the node's former store. */
   acceptLoss(): Promise<void>
+  /** Asks whether the node can be stopped without making data unavailable or outdated. */
+  checkStop(): Promise<StopCheck>
   /** Lets a fenced node replicate again with the data that it has. */
   rejoin(): Promise<void>
 }
@@ -100,6 +102,7 @@ export function rosterControlClient(path: string): RosterControlClient {
   return {
     status: async () => JSON.parse(await send(path, 'GET', '/roster')),
     forget: async (node) => void (await send(path, 'DELETE', `/roster/${encodeURIComponent(node)}`)),
+    checkStop: async () => JSON.parse(await send(path, 'GET', '/may-stop')),
     acceptLoss: async () => void (await send(path, 'POST', '/accept-loss')),
     rejoin: async () => void (await send(path, 'POST', '/rejoin')),
   }

@@ -3,7 +3,7 @@
  *
  *     GET /status · GET /metrics · GET /docs · GET, POST, DELETE /docs/NAME · POST /join · POST /leave
  *     POST /placement · POST /plan · GET /owners/NAME · GET, POST /tokens/NAME
- *     GET /roster · DELETE /roster/NAME · POST /accept-loss · POST /rejoin
+ *     GET /roster · GET /may-stop · DELETE /roster/NAME · POST /accept-loss · POST /rejoin
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
@@ -94,6 +94,8 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
       return json(await placementHostOf(node).controls.rehearse(changeIn(await bodyOf(request))))
     case 'GET /roster':
       return json(rosterOf(node).status())
+    case 'GET /may-stop':
+      return json(await rosterOf(node).checkStop())
     case 'DELETE /roster/':
       await rosterOf(node).forget(nameIn(rest))
       return json({})

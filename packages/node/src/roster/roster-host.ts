@@ -1,4 +1,5 @@
 /** Stores a node's roster, passes its addresses to the transports, and implements `NodeRoster`. */
+import type { StopCheck } from '@joinery/sync/placement'
 import {
   type DurableRoster,
   durableRosterOf,
@@ -133,6 +134,12 @@ export class RosterHost implements NodeRoster {
     while (!isCurrent() && this.state !== 'fenced' && scheduler.nowMs() < untilMs)
       await new Promise<void>((resolve) => scheduler.after(POLL_MS, resolve))
     return isCurrent()
+  }
+
+  async checkStop(): Promise<StopCheck> {
+    const { promise, resolve: onResult } = Promise.withResolvers<StopCheck>()
+    await this.#node.ask((ticket) => ({ type: 'check-stop', ticket, onResult }), false)
+    return await promise
   }
 
   losses(): Map<string, number> {

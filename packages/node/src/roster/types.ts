@@ -1,4 +1,5 @@
 /** The public interface of the roster. */
+import type { StopCheck } from '@joinery/sync/placement'
 import type { SyncState } from '@joinery/sync/replication'
 
 /** A node that belongs to the cluster, running or not. */
@@ -41,6 +42,8 @@ export interface NodeRoster {
   status(): RosterStatus
   /** Resolves to true once the state is `synced` or `standalone`, or to false if that takes longer than `timeoutMs`. */
   caughtUp(timeoutMs: number): Promise<boolean>
+  /** Asks the other nodes whether they have a current copy of all that this one stores. */
+  checkStop(): Promise<StopCheck>
   /**
    * Removes a node that will not return from the rosters of all nodes. It is added again if it connects. Resolves when
    * that is durable on this node. Rejects with `NODE_REQUEST_INVALID` if the node is unknown or connected.

@@ -6,6 +6,7 @@ import type { Layout, Shard } from '../placement/layout.ts'
 import type { ShardDigests } from '../placement/shard-digests.ts'
 import type { Site } from '../placement/site.ts'
 import { Source } from './source.ts'
+import { checkStop, type StopCheck } from './stop-check.ts'
 import { serveSurveys } from './surveyor.ts'
 
 /** The number of members with which the common shard is compared, so that a joint restart does not involve all pairs. */
@@ -49,6 +50,10 @@ export class CatchUp {
     if (this.isCurrent(shard)) return 'current'
     const mayBeCurrent = (node: NodeId): boolean => this.#sources.get(node)?.reported.get(shard) ?? true
     return this.#responding(this.#peersOf(shard)).some(mayBeCurrent) ? 'outdated' : 'best'
+  }
+
+  checkStop(then: (check: StopCheck) => void): void {
+    checkStop(this.#site, (shard) => this.#peersOf(shard).slice(0, SOURCES_MAX), then)
   }
 
   reset(before: Layout): void {

@@ -202,6 +202,13 @@ export class PlacedEngine {
         return this.#run(nowMs, () => this.#whenLoaded(() => this.#lister.list(input.ticket)))
       case 'change-placement':
         return this.#run(nowMs, () => this.#change(input.ticket, input.change))
+      case 'check-stop':
+        return this.#run(nowMs, () =>
+          this.#catchUp.checkStop((check) => {
+            input.onResult(check)
+            this.#site.parts.context.emit({ type: 'admitted', ticket: input.ticket, headers: [] })
+          }),
+        )
       case 'dropped':
         return this.#run(nowMs, () => {
           this.#handOver.dropped()

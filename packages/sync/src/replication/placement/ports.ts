@@ -1,5 +1,6 @@
 /** Inputs, outputs and state of `PlacedEngine`, in addition to those of `../ports.ts`. */
 import type { Actor, SchemaDoc } from '@joinery/core'
+import type { StopCheck } from '../catch-up/stop-check.ts'
 import type { CollectionInput, CollectionOptions, CollectionOutput } from '../collection/ports.ts'
 import type { IncarnationKey, NodeId } from '../messages/messages.ts'
 import type { Input, NodeOptions, Output, WriteChange } from '../ports.ts'
@@ -89,6 +90,8 @@ export type PlacedInput =
   | { readonly type: 'change-placement'; readonly ticket: number; readonly change: PlacementChange }
   /** Lists the documents of the whole cluster. Results in `listed`. */
   | { readonly type: 'list'; readonly ticket: number }
+  /** Asks whether other nodes could stand in for this one. Results in `admitted`, after `onResult`. */
+  | { readonly type: 'check-stop'; readonly ticket: number; readonly onResult: (check: StopCheck) => void }
   /** A `drop` is durable. */
   | { readonly type: 'dropped' }
   /** A `checkpoint` is durable. */
