@@ -362,6 +362,7 @@ test('returns status, metrics and description', async () => {
     '/catalog/query',
     '/catalog/roster',
     '/catalog/roster/accept-loss',
+    '/catalog/roster/may-stop',
     '/catalog/roster/{member}',
     '/catalog/status',
     '/crdt/delta',
