@@ -44,8 +44,7 @@ it('lists the remaining machines, and names the missing owner', async () => {
 
 it('lists the remaining entries, and names the missing owner', async () => {
   const network = memoryNetwork({ scheduler })
-  const start = (node: string) =>
-    catalog(node, { transports: [network.transport({ node, region: 'r' })] })
+  const start = (node: string) => catalog(node, { transports: [network.transport({ node, region: 'r' })] })
   const [paris, tokyo] = [await start('paris'), await start('tokyo')]
   for (const id of IDS) await paris.add({ kind: 'images', id })
   tokyo.node.join(paris.node.status().address)

@@ -83,20 +83,27 @@ test('a node counts its tombstones, and refuses to rejoin unless it is fenced', 
 test.each([
   ['cluster', ['export']],
   ['catalog', ['export', '-']],
-] as const)('a restarted %s says that it is behind, and refuses an export, until a peer responds', async (kind, words) => {
-  const start = await starter(kind)
-  const a = await start('a')
-  const first = await start('b', { seed: a.address })
-  await expect.poll(first.ready).toEqual({ status: 'ready' })
-  await Promise.all([a.stop(), first.stop()])
-  const b = await start('b', { listen: first.address })
-  expect(await b.ready()).toEqual({ status: 'ready', sync: 'catching-up' })
-  expect(await b.run(...words)).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('not caught up') })
-  expect(await b.run('may-stop')).toMatchObject({ code: 2, stderr: expect.stringContaining('caught up: a') })
-  await start('a', { listen: a.address })
-  await expect.poll(async () => (await b.run('may-stop')).code).toBe(0)
-  await expect.poll(async () => (await b.run(...words)).code).toBe(0)
-})
+] as const)(
+  'a restarted %s says that it is behind, and refuses an export, until a peer responds',
+  async (kind, words) => {
+    const start = await starter(kind)
+    const a = await start('a')
+    const first = await start('b', { seed: a.address })
+    await expect.poll(first.ready).toEqual({ status: 'ready' })
+    await Promise.all([a.stop(), first.stop()])
+    const b = await start('b', { listen: first.address })
+    expect(await b.ready()).toEqual({ status: 'ready', sync: 'catching-up' })
+    expect(await b.run(...words)).toMatchObject({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining('not caught up'),
+    })
+    expect(await b.run('may-stop')).toMatchObject({ code: 2, stderr: expect.stringContaining('caught up: a') })
+    await start('a', { listen: a.address })
+    await expect.poll(async () => (await b.run('may-stop')).code).toBe(0)
+    await expect.poll(async () => (await b.run(...words)).code).toBe(0)
+  },
+)
 
 test('a cluster without peers and without data has nothing to export', async () => {
   const a = await (await starter('cluster'))('a')
@@ -146,7 +153,10 @@ test.each(['node', 'catalog'] as const)('a %s refuses changes that give up copie
   await expect.poll(async () => (await a.run(shown)).stdout).not.toContain('handover')
   await b.stop()
   expect((await a.run('retire', 'b')).stderr).toContain('b may have the data')
-  expect(await a.run('retire', 'b', '--accept-loss')).toMatchObject({ code: 0, stderr: expect.stringContaining('given up') })
+  expect(await a.run('retire', 'b', '--accept-loss')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('given up'),
+  })
 })
 
 test('a node that joins only itself, under another address, is standalone', async () => {

@@ -4,7 +4,14 @@
  * deterministically, field by field, and reported as conflicts.
  */
 import type { JsonValue } from '@joinery/core'
-import { type EditOptions, type JoineryNode, type NodeRoster, type NodeStatus, rosterOf, type StopOptions } from '@joinery/node'
+import {
+  type EditOptions,
+  type JoineryNode,
+  type NodeRoster,
+  type NodeStatus,
+  rosterOf,
+  type StopOptions,
+} from '@joinery/node'
 import type { StoreError } from '@joinery/sync'
 import { replicationLimits } from '@joinery/sync/replication'
 import { LifeCycle, type Started } from './life-cycle.ts'

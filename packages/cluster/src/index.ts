@@ -1,6 +1,5 @@
 /** @internal */
-export { clusterNode } from './cluster.ts'
-export { Cluster, clusterRoster, createCluster } from './cluster.ts'
+export { Cluster, clusterNode, clusterRoster, createCluster } from './cluster.ts'
 export { ClusterError, type ClusterErrorCode, clusterErrors } from './errors.ts'
 export { clusterSharding, gatherCluster } from './gathering/gather-cluster.ts'
 export type { GatheredCluster, RecordEvent } from './gathering/types.ts'

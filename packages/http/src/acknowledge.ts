@@ -11,7 +11,9 @@ export const writeQuery: z.ZodType<{ readonly ack?: Acknowledge | undefined }> =
   }),
 })
 
-export function editOptions({ ack }: { readonly ack?: Acknowledge | undefined }): { readonly acknowledge?: Acknowledge } {
+export function editOptions({ ack }: { readonly ack?: Acknowledge | undefined }): {
+  readonly acknowledge?: Acknowledge
+} {
   return ack === undefined ? {} : { acknowledge: ack }
 }
 

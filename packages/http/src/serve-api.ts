@@ -74,7 +74,11 @@ export async function serveApi<Code extends string>(options: ServeApiOptions, ap
   const limits = { ...defaultHttpLimits, ...api.limits, ...options.limits }
   // A node that has yet to sync may be about to receive its cluster's keys. Until it has one, it admits nobody.
   const awaitsKeys = isUnfit(roster?.get()?.state ?? 'synced')
-  const address = chooseAddress({ address: options.address, keysRequired: awaitsKeys || options.keys.required(), insecure })
+  const address = chooseAddress({
+    address: options.address,
+    keysRequired: awaitsKeys || options.keys.required(),
+    insecure,
+  })
   const keys = address.loopbackOnly || insecure ? options.keys : alwaysRequired(options.keys)
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
   const log = boundedLog({ logger, now, limits })

@@ -1,3 +1,4 @@
+export type { StopCheck } from '@joinery/sync/placement'
 export {
   type CollectionStatus,
   type HandOverStatus,
@@ -12,7 +13,6 @@ export {
   type PlannedMove,
   type RuleStatus,
 } from '@joinery/sync/placement'
-export type { StopCheck } from '@joinery/sync/placement'
 export type { MemoryUse, RosterEntry, SyncState } from '@joinery/sync/replication'
 export { keyAuthentication, secretAuthentication } from '@joinery/transport/nodes'
 export { nodeScheduler } from '@joinery/transport/scheduler'

@@ -196,14 +196,12 @@ class RunningNode implements JoineryNode {
     this.#running?.loop.take({ type: 'doorbell', node })
   }
 
-  async edit(
-    document: string,
-    write: (doc: Doc) => void,
-    options: EditOptions = {},
-  ): Promise<readonly ChangeHeader[]> {
+  async edit(document: string, write: (doc: Doc) => void, options: EditOptions = {}): Promise<readonly ChangeHeader[]> {
     this.#requireWriting(document)
     const change = (doc: SchemaDoc) => doc.change(() => write(doc as Doc))
-    return await this.#copies.after(document, options, (awaitCopy) => this.#route(document).edit(document, change, awaitCopy))
+    return await this.#copies.after(document, options, (awaitCopy) =>
+      this.#route(document).edit(document, change, awaitCopy),
+    )
   }
 
   async submit(document: string, parts: readonly Uint8Array[]): Promise<void> {

@@ -2,7 +2,7 @@
  * The malicious member of the simulator, over real sockets and with real keys: it is on the list, answers as a node
  * does, and beside that sends whatever might do harm. What it sends is refused, and the others have what they wrote.
  */
-import { REQUEST, RESPONSE } from '../../sync/src/replication/placement/wire.ts'
+
 import { randomBytes } from 'node:crypto'
 import { replicaOf } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
@@ -12,6 +12,7 @@ import { nodeCompression } from '@joinery/transport/deflate'
 import { type AllowList, generateIdentity, keyAuthentication, type NodeTransport } from '@joinery/transport/nodes'
 import { tcpTransport } from '@joinery/transport/tcp'
 import { expect, test } from 'vitest'
+import { REQUEST, RESPONSE } from '../../sync/src/replication/placement/wire.ts'
 import { clusterKeys, type JoineryNode, type NodeObserver, type NodeSigning, signingWith } from '../src/index.ts'
 import { converged, increment, scheduler, set, startTestNode, until, value } from './nodes.ts'
 
@@ -55,7 +56,10 @@ function intrude(transport: NodeTransport, incarnations: readonly IncarnationKey
   transport.open = (events) => {
     answer = events.message
     const isCall = (bytes: Uint8Array) => bytes[1] === REQUEST || bytes[1] === RESPONSE
-    return open({ ...events, message: (from, bytes) => (isCall(bytes) ? answer(from, bytes) : intruder.handle(from, bytes)) })
+    return open({
+      ...events,
+      message: (from, bytes) => (isCall(bytes) ? answer(from, bytes) : intruder.handle(from, bytes)),
+    })
   }
   return intruder
 }

@@ -151,8 +151,9 @@ it('removes the tombstones of documents that only some nodes store', async () =>
   expect(await read(tokyo, 'eu/order')).toEqual({ n: 5 })
 })
 
-it.each([
-  [{ keepDeletedMs: -1 }, 'expected a duration of 0 ms or more, got -1'],
-])('refuses %o', async (options, message) => {
-  await expect(testNetwork().start({ node: 'a', ...options })).rejects.toThrow(message)
-})
+it.each([[{ keepDeletedMs: -1 }, 'expected a duration of 0 ms or more, got -1']])(
+  'refuses %o',
+  async (options, message) => {
+    await expect(testNetwork().start({ node: 'a', ...options })).rejects.toThrow(message)
+  },
+)

@@ -143,7 +143,7 @@ class History {
     else expect(items.length).toBe(new Set(items.map(nameOf)).size)
   }
 
-  /** Restarts a node, with its disk or without, after it has missed writes. No node may then give an outdated answer. */
+  /** Restarts a node, with its disk or without, after it has missed writes. No answer may then be outdated. */
   async restart(): Promise<void> {
     const { world } = this
     await this.heal()

@@ -17,7 +17,10 @@ const notices = {
 
 /** Returns the sockets on which the owner of a store may listen, with undefined for those that cannot exist. */
 function socketsOf(paths: readonly string[], { access }: OpenOptions): (string | undefined)[] {
-  return [...paths.map(controlSocketPath), ...(access === 'read' || access === 'keys' ? paths.map(backupSocketPath) : [])]
+  return [
+    ...paths.map(controlSocketPath),
+    ...(access === 'read' || access === 'keys' ? paths.map(backupSocketPath) : []),
+  ]
 }
 
 /** Returns undefined if no process responds on a socket of the store. */

@@ -10,7 +10,7 @@ export interface FilesFlag {
 }
 
 export interface OpenOptions {
-  /** What the command does. A running node allows only `read` and `keys`, and a Durable Object everything but `repair`. */
+  /** What the command does. A running node allows `read` and `keys`, and a Durable Object all but `repair`. */
   readonly access: 'read' | 'keys' | 'change' | 'repair'
   /** Opens a store, and decides what happens if there is none. By default that is an error. */
   readonly open?: (url: StoreUrl, stderr: Output) => Promise<Store>

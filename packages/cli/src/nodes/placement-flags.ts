@@ -26,7 +26,9 @@ export function addNodeChanges<Flags>(
   dryRunFlag(command('retire', 'move all shards of a node, which may be down, to other nodes'))
     .argument('<node>')
     .option('--accept-loss', 'retire it although it may have the only copy of data, or a rule would lack copies', false)
-    .action((node: string, flags: Flags & { readonly acceptLoss: boolean }) => run({ kind: 'retire', node, acceptLoss: flags.acceptLoss }, flags))
+    .action((node: string, flags: Flags & { readonly acceptLoss: boolean }) =>
+      run({ kind: 'retire', node, acceptLoss: flags.acceptLoss }, flags),
+    )
   dryRunFlag(command('declare', 'let a retired node own shards again'))
     .argument('<node>')
     .action((node: string, flags: Flags) => run({ kind: 'declare', node }, flags))

@@ -25,11 +25,13 @@ export function addRoster<Flags extends { readonly json: boolean }>(
     const { printRoster } = await import('./roster.ts')
     printRoster(stdout, roster, flags.json)
   })
-  command('may-stop', 'fail unless other nodes have a current copy of all that this node stores').action(async (flags: Flags) => {
-    const check = await (await clientOf(flags)).checkStop()
-    const { printStopCheck } = await import('./roster.ts')
-    printStopCheck(stdout, check, flags.json)
-  })
+  command('may-stop', 'fail unless other nodes have a current copy of all that this node stores').action(
+    async (flags: Flags) => {
+      const check = await (await clientOf(flags)).checkStop()
+      const { printStopCheck } = await import('./roster.ts')
+      printStopCheck(stdout, check, flags.json)
+    },
+  )
   command('forget', 'remove a node that will not return from the roster')
     .argument('<node>')
     .action(async (node: string, flags: Flags) => {

@@ -39,7 +39,9 @@ export function printStopCheck(stdout: Output, check: StopCheck, json: boolean):
   if (mayStop) return
   throw new UsageError(
     `no other node has a current copy of ${shards === 1 ? 'a shard' : `${shards} shards`} of this node`,
-    nodes.length > 0 ? printable(`Wait until these nodes run and have caught up: ${nodes.join(', ')}`) : 'That data is unavailable while the node is stopped.',
+    nodes.length > 0
+      ? printable(`Wait until these nodes run and have caught up: ${nodes.join(', ')}`)
+      : 'That data is unavailable while the node is stopped.',
   )
 }
 

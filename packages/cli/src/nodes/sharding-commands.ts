@@ -33,5 +33,7 @@ export function addSharding<Flags>(
   dryRunFlag(command('unplace', `store all ${many} on every node again`)).action(async (flags: ChangeFlags) =>
     (await load()).change({ kind: 'unplace' }, target(flags), environment),
   )
-  addNodeChanges<ChangeFlags>(command, async (change, flags) => (await load()).change(change, target(flags), environment))
+  addNodeChanges<ChangeFlags>(command, async (change, flags) =>
+    (await load()).change(change, target(flags), environment),
+  )
 }

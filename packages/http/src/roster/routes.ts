@@ -82,7 +82,8 @@ export function addRoster<Code extends string>(to: Endpoints<Code>, served: Serv
   addJsonEndpoint(to, `GET ${served.path}/may-stop`, {
     operationId: 'checkStop',
     summary: 'Check whether this node may be stopped now',
-    description: '`shards` counts its shards of which no other node has a current copy, and `nodes` names their owners.',
+    description:
+      '`shards` counts its shards of which no other node has a current copy, and `nodes` names their owners.',
     returns: z.object({ mayStop: z.boolean(), shards: z.number().int(), nodes: z.array(z.string()) }),
     handle: () => running().checkStop(),
   })

@@ -119,7 +119,9 @@ async function answer(request: IncomingMessage, options: NodeControlOptions): Pr
     case 'GET /tokens/':
       return json(await nodeTokens(node).read(nameIn(rest), (doc) => documentValue(doc, 'doc'), { after }))
     case 'POST /tokens/':
-      return json(await nodeTokens(node).edit(nameIn(rest), await editIn(request, options), { ...acknowledgement, after }))
+      return json(
+        await nodeTokens(node).edit(nameIn(rest), await editIn(request, options), { ...acknowledgement, after }),
+      )
     default:
       return json({ code: 'NODE_REQUEST_INVALID', message: 'unknown control socket endpoint' }, 404)
   }

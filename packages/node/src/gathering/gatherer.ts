@@ -16,7 +16,7 @@ import { OwnerChoice } from './owner-choice.ts'
 import { Responder, WAIT_MS_MAX } from './responder.ts'
 import type { Answer, Failure, Gathered, Incomplete, MaybeIncomplete, Operation, View } from './types.ts'
 
-/** How long, and at what interval, owners that lack documents are asked again. They may have another placement, or be catching up. */
+/** How long, and at what interval, owners that lack documents are asked again. They may be about to catch up. */
 const RETRY_MS_MAX = 5_000
 const RETRY_MS = 250
 

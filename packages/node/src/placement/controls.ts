@@ -1,5 +1,12 @@
 /** Implements `NodePlacement`. */
-import { type Listing, type PlacedEngine, type PlacementChange, PlacementError, type PlacementPlan, type PlacementRule } from '@joinery/sync/placement'
+import {
+  type Listing,
+  type PlacedEngine,
+  type PlacementChange,
+  PlacementError,
+  type PlacementPlan,
+  type PlacementRule,
+} from '@joinery/sync/placement'
 import { checkDocumentName } from '../current-incarnations.ts'
 import type { NodeParts } from '../node-parts.ts'
 import { addRemarks } from '../remarks.ts'
@@ -65,7 +72,10 @@ export class Controls implements NodePlacement {
     if (length === 0 || this.#placed.isResponsive(change.node)) return []
     const gap = `no node has answered for ${length === 1 ? 'a shard' : `${length} shards`}; ${change.node} may have the data`
     if (change.acceptLoss) return [`${gap}, which is given up`]
-    throw new PlacementError('PLACEMENT_INVALID', `${gap}: start ${change.node} again, or retire it with --accept-loss (acceptLoss)`)
+    throw new PlacementError(
+      'PLACEMENT_INVALID',
+      `${gap}: start ${change.node} again, or retire it with --accept-loss (acceptLoss)`,
+    )
   }
 
   owners(document: string): readonly string[] | undefined {

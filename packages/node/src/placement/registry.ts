@@ -1,5 +1,5 @@
 /** Looks up the placement of a node. Kept out of `JoineryNode` to avoid breaking custom implementations. */
-import { type PlacementChange, type PlacementPlan } from '@joinery/sync/placement'
+import type { PlacementChange, PlacementPlan } from '@joinery/sync/placement'
 import type { NodeTombstones } from '../collection/types.ts'
 import type { JoineryNode } from '../types.ts'
 import type { PlacementHost } from './placement-host.ts'

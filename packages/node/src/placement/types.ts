@@ -19,8 +19,8 @@ export interface NodePlacement {
   /** Removes a rule. Its documents then follow the next most specific rule, or are copied to all nodes. */
   unplace(pattern: string): Promise<void>
   /**
-   * Moves all shards of a node to other nodes. Without `acceptLoss`, that is refused if a rule would lack copies that it
-   * names, or if the node is down and may have the only copy of a shard.
+   * Moves all shards of a node to other nodes. Without `acceptLoss`, that is refused if a rule would lack copies that
+   * it names, or if the node is down and may have the only copy of a shard.
    */
   retire(node: string, options?: { readonly acceptLoss?: boolean }): Promise<void>
   /** Lets a retired node own shards again. */

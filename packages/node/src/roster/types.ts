@@ -20,7 +20,7 @@ export interface RosterNode {
   readonly lostShards: number
   /** Whether the node is believed to be running. */
   readonly isUp: boolean
-  /** For how long the node has been unreachable, counted from this node's start at the earliest. 0 in the first 10 s. */
+  /** For how long the node has been unreachable, at most since this node's start. 0 in the first 10 s. */
   readonly downSeconds: number
   /** When this node last found that it had all of that node's data. Absent if it has not since it started. */
   readonly matchedSecondsAgo?: number

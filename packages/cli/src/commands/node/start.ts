@@ -15,15 +15,15 @@ import {
   tombstoneMetrics,
   tombstonesOf,
 } from '@joinery/node'
+import { openKeyRing } from '@joinery/server'
 import { warnOfMissingWrites } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore, parseStoreUrl } from '@joinery/storage/url'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { tryListening } from '@joinery/transport/tcp'
 import { awaitPeers } from '../../nodes/await-peers.ts'
-import { replicateKeys } from '../../nodes/host-keys.ts'
-import { openKeyRing } from '@joinery/server'
 import { serveBackups } from '../../nodes/backup-socket.ts'
 import { openOrRebuild } from '../../nodes/damaged.ts'
+import { replicateKeys } from '../../nodes/host-keys.ts'
 import { peeringOf } from '../../nodes/peering.ts'
 import type { NodeOptions } from '../../nodes/peering-flags.ts'
 import { tuningOf } from '../../nodes/tuning.ts'

@@ -3,13 +3,14 @@ import { pushTo } from '@joinery/core/internal'
 import type { DurableRoster } from '../durable-roster/durable-roster.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { Layout, Shard } from '../placement/layout.ts'
+import type { StopCheck } from '../placement/ports.ts'
 import type { ShardDigests } from '../placement/shard-digests.ts'
 import type { Site } from '../placement/site.ts'
 import { Source } from './source.ts'
-import { checkStop, type StopCheck } from './stop-check.ts'
+import { checkStop } from './stop-check.ts'
 import { serveSurveys } from './surveyor.ts'
 
-/** The number of members with which the common shard is compared, so that a joint restart does not involve all pairs. */
+/** The number of peers with which a shard is compared, so that a joint restart does not involve all pairs. */
 const SOURCES_MAX = 4
 
 /** What a node's copy of a shard is worth. */

@@ -3,28 +3,26 @@ import { pushTo } from '@joinery/core/internal'
 import { ZERO } from '../hash64.ts'
 import type { NodeId } from '../messages/messages.ts'
 import type { Shard } from '../placement/layout.ts'
+import type { StopCheck } from '../placement/ports.ts'
 import type { Site } from '../placement/site.ts'
 import { gather } from '../placement/tasks.ts'
 import { survey } from './wire.ts'
 
-/** Whether a node can be stopped without making data unavailable or outdated. */
-export interface StopCheck {
-  readonly mayStop: boolean
-  /** The number of its shards of which no other node has a current copy. Data without a rule counts as one shard. */
-  readonly shards: number
-  /** The other owners of those shards. They are unreachable, or still catching up. */
-  readonly nodes: readonly string[]
-}
-
 /** @param peersOf returns the other nodes to ask for a shard. */
-export function checkStop(site: Site, peersOf: (shard: Shard) => readonly NodeId[], then: (check: StopCheck) => void): void {
+export function checkStop(
+  site: Site,
+  peersOf: (shard: Shard) => readonly NodeId[],
+  then: (check: StopCheck) => void,
+): void {
   const { shards, version } = site.layout
   const owned = shards.filter((shard) => site.isBlind || site.owns(shard))
   const shared = new Map<NodeId, Shard[]>()
   for (const shard of owned) for (const node of peersOf(shard)) pushTo(shared, node, shard)
   const ask = ([node, some]: [NodeId, Shard[]], done: (current: Shard[]) => void): void => {
     const samples = some.map(({ index }) => ({ shard: index, root: ZERO, cells: [] }))
-    site.caller.call(node, survey, { version, samples }, (findings) => done(some.filter((_, i) => findings?.[i]?.isCurrent)))
+    site.caller.call(node, survey, { version, samples }, (findings) =>
+      done(some.filter((_, i) => findings?.[i]?.isCurrent)),
+    )
   }
   gather([...shared], ask, (answers) => {
     const current = new Set(answers.flat())

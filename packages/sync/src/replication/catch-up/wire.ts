@@ -6,7 +6,7 @@ import type { Cell, FrontierEntry, IncarnationKey } from '../messages/messages.t
 import { shardsMax } from '../placement/limits.ts'
 import type { Procedure } from '../placement/wire.ts'
 
-/** The longest sketch of a shard, which decodes about 3,000 differences. Anti-entropy has to bring a node that close. */
+/** The longest sketch of a shard, which decodes about 3,000 differences. Anti-entropy repairs larger gaps. */
 export const CELLS_MAX = 4_096
 
 /** The caller's digest of a shard, with the first cells of its sketch. */

@@ -161,7 +161,8 @@ export class PlacedEngine {
     const draft = openPlacement(stored === undefined ? [] : [stored.snapshot()], options.newActor())
     for (const change of changes) changePlacement(draft, change, parts.membership.members)
     const placement = readPlacement(draft)
-    if (!changes.some((change) => change.kind === 'retire' && change.acceptLoss)) requireCopies(layout.placement, placement)
+    if (!changes.some((change) => change.kind === 'retire' && change.acceptLoss))
+      requireCopies(layout.placement, placement)
     return placement
   }
 

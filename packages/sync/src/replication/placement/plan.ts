@@ -1,6 +1,15 @@
 /** Compares two layouts, to tell an operator what a change does to the data. */
 import { PlacementError } from './errors.ts'
-import { allows, bucketsOf, copiesOf, type DeclaredNode, eligible, type Layout, type Placement, type Shard } from './layout.ts'
+import {
+  allows,
+  bucketsOf,
+  copiesOf,
+  type DeclaredNode,
+  eligible,
+  type Layout,
+  type Placement,
+  type Shard,
+} from './layout.ts'
 import type { PlacementPlan, PlacementRule, PlannedMove } from './ports.ts'
 
 /** Where the documents of one pattern are under one layout. */
@@ -32,8 +41,14 @@ export function requireCopies(before: Placement, after: Placement): void {
     const { length } = eligible(rule, after.nodes)
     const old = earlier.get(pattern)
     if (length >= copies || (old?.copies === copies && eligible(old, before.nodes).length <= length)) continue
-    const remedy = old?.copies === copies ? 'add a node, lower the copies, or retire with --accept-loss' : 'add a node, or lower the copies'
-    throw new PlacementError('PLACEMENT_INVALID', `the documents of ${JSON.stringify(pattern)} would get only ${length} of ${copies} copies: ${remedy}`)
+    const remedy =
+      old?.copies === copies
+        ? 'add a node, lower the copies, or retire with --accept-loss'
+        : 'add a node, or lower the copies'
+    throw new PlacementError(
+      'PLACEMENT_INVALID',
+      `the documents of ${JSON.stringify(pattern)} would get only ${length} of ${copies} copies: ${remedy}`,
+    )
   }
 }
 

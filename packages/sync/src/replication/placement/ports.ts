@@ -1,6 +1,5 @@
 /** Inputs, outputs and state of `PlacedEngine`, in addition to those of `../ports.ts`. */
 import type { Actor, SchemaDoc } from '@joinery/core'
-import type { StopCheck } from '../catch-up/stop-check.ts'
 import type { CollectionInput, CollectionOptions, CollectionOutput } from '../collection/ports.ts'
 import type { IncarnationKey, NodeId } from '../messages/messages.ts'
 import type { Input, NodeOptions, Output, WriteChange } from '../ports.ts'
@@ -149,6 +148,16 @@ export interface Listing {
   readonly unanswered: readonly string[]
   /** Present if some shards were listed only by nodes that have not caught up since they started. */
   readonly isBehind?: true
+}
+
+/** Whether a node can be stopped without making data unavailable or outdated. */
+export interface StopCheck {
+  /** True if `shards` is 0. */
+  readonly mayStop: boolean
+  /** The number of its shards of which no other node has a current copy. Data without a rule counts as one shard. */
+  readonly shards: number
+  /** The other owners of those shards. They are unreachable, or still catching up. */
+  readonly nodes: readonly string[]
 }
 
 export interface PlacedOptions extends NodeOptions, CollectionOptions {

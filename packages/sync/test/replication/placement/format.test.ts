@@ -102,7 +102,11 @@ it('encodes calls as the protocol specifies', () => {
   )
   expectBytes(match.argument, { version: 'a', shard: 2, items: [{ low: 4, high: 5 }] }, '0161 02 01 0400000005000000')
   expectBytes(match.result, { equal: [true, false], wantsContent: true }, '020100 01')
-  expectBytes(borrow.result, { state: 'changes', key, parts: [bytes], silent: ['n'], isBehind: true }, '02 01640131 010109 01016e 01')
+  expectBytes(
+    borrow.result,
+    { state: 'changes', key, parts: [bytes], silent: ['n'], isBehind: true },
+    '02 01640131 010109 01016e 01',
+  )
   const samples = [{ shard: 2, root: { low: 4, high: 5 }, cells: [] }]
   expectBytes(survey.argument, { version: 'a', samples }, '0161 01 02 0400000005000000 00')
   const targets = [{ key, ended: true, entries: [] }]
