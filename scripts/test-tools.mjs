@@ -3,7 +3,7 @@
  * Usage: test-tools.mjs [--check] integration|release|soak. With `--check`, it installs nothing.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -26,10 +26,10 @@ function packagesOf(programs, from) {
 
 /** @param {string[]} programs */
 function installFromDebian(programs) {
-  const [whole, unpacked] = [packagesOf(programs, 'debian'), packagesOf(programs, 'unpacked')]
+  const [whole, unpacked, unstable] = ['debian', 'unpacked', 'unstable'].map((from) => packagesOf(programs, from))
   const isRoot = process.getuid?.() === 0
   // The mirror of Debian unstable is found in the updated package lists.
-  const count = whole.length + unpacked.length + packagesOf(programs, 'unstable').length
+  const count = whole.length + unpacked.length + unstable.length
   if (count === 0 || !exists('apt-get') || !(isRoot || exists('sudo'))) return
   const aptGet = [...(isRoot ? [] : ['sudo']), 'env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get']
   run([...aptGet, 'update'])
@@ -43,6 +43,7 @@ function installFromDebian(programs) {
     ...unpacked.flatMap(librariesOf),
   ])
   for (const name of unpacked) unpack(name)
+  for (const name of unstable) unpackUnstable(name)
 }
 
 /** @param {string} name of a Debian package */
@@ -64,9 +65,9 @@ function unpack(name) {
 
 /**
  * Downloads from the machine's Debian mirror, with separate package lists so that the system's stay as they are.
- * @param {string} name of a Debian package and its program @param {string} prefix
+ * @param {string} name of a Debian package
  */
-function unpackUnstable(name, prefix) {
+function unpackUnstable(name) {
   const query = ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian']
   const [mirror] = execFileSync('apt-get', query, { encoding: 'utf8' }).split('\n')
   if (!mirror) return
@@ -79,21 +80,18 @@ function unpackUnstable(name, prefix) {
     const aptGet = ['apt-get', ...folders.map((setting) => `--option=Dir::${setting}`)]
     run([...aptGet, 'update'])
     run([...aptGet, 'download', name], download)
-    run(['sh', '-c', 'dpkg --extract *.deb files'], download)
-    cpSync(join(download, 'files/usr/sbin', name), join(prefix, 'bin', name))
+    run(['sh', '-c', 'dpkg --extract *.deb "$0"', toolsDirectory], download)
   } finally {
     rmSync(download, { recursive: true })
   }
 }
 
-/** Installs a program from conda-forge, Debian unstable or npm as `PROGRAM/bin/PROGRAM`. @param {string} program */
+/** Installs a program from conda-forge or npm as `PROGRAM/bin/PROGRAM`. @param {string} program */
 function installLocally(program) {
   const { source } = requirements[program]
   const prefix = join(toolsDirectory, program)
   if (source.from === 'conda' && exists('micromamba')) {
     run(['micromamba', 'create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', source.packages])
-  } else if (source.from === 'unstable' && exists('apt-get')) {
-    unpackUnstable(source.packages, prefix)
   } else if (source.from === 'npm') {
     mkdirSync(join(prefix, 'bin'), { recursive: true })
     run(['npm', 'install', '--prefix', prefix, '--ignore-scripts', source.packages])

@@ -13,7 +13,7 @@ B=nats://127.0.0.1:$B_PORT
 BUCKET=${BUCKET:-config}
 
 if [ -n "${JOINERY_NATS_SERVER:-}" ]; then NATS_SERVER=$JOINERY_NATS_SERVER
-elif [ -x "$ROOT/.joinery-tools/nats-server/bin/nats-server" ]; then NATS_SERVER=$ROOT/.joinery-tools/nats-server/bin/nats-server
+elif [ -x "$ROOT/.joinery-tools/usr/sbin/nats-server" ]; then NATS_SERVER=$ROOT/.joinery-tools/usr/sbin/nats-server
 else NATS_SERVER=nats-server; fi
 
 kv() { node "$ROOT/lib/cli/bin/joinery.js" nats-kv "$@" --bucket "$BUCKET"; }

@@ -28,7 +28,7 @@ async function catalog(...args: string[]): Promise<string> {
 
 /** Waits until commands no longer warn that the node has never synced. */
 async function synced({ url }: { readonly url: string }): Promise<void> {
-  await expect.poll(async () => (await fetch(`${url}/readyz`)).json()).not.toHaveProperty('sync')
+  await expect.poll(async () => (await fetch(`${url}/readyz`)).json()).toEqual({ status: 'ready' })
 }
 
 test('queries a node, transfers deltas between two nodes, and compares them', async () => {

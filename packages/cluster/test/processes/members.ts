@@ -11,6 +11,7 @@ import { generateIdentity } from '@joinery/transport/nodes'
 import { closedAddress } from '../../../../scripts/vitest/closed-port.ts'
 import { type FaultProxy, openFaultProxy } from '../../../transport/test/support/fault-proxy.ts'
 import type { ClusterStats } from '../../src/index.ts'
+import { until } from '../clusters.ts'
 
 const SCRIPT = fileURLToPath(new URL('node.mjs', import.meta.url))
 const BUILT = fileURLToPath(new URL('../../dist/index.js', import.meta.url))
@@ -81,6 +82,11 @@ export class Member {
         reject(new Error(`${this.name} ended with ${code ?? signal}: ${this.stderr}`))
       })
     })
+  }
+
+  /** Resolves when a new node has its cluster's data, and so takes requests. */
+  async ready(): Promise<void> {
+    await until(async () => (await fetch(`${this.#url}/readyz`)).ok, `${this.name} is ready`)
   }
 
   async stop(how: 'SIGKILL' | 'SIGTERM' | 'leave'): Promise<void> {

@@ -105,6 +105,7 @@ async function equal(all: readonly Member[]): Promise<number> {
 async function begin(all: readonly Member[]): Promise<void> {
   const [a, b, c, d, e] = all as [Member, Member, Member, Member, Member]
   await Promise.all(all.map((member) => member.start()))
+  for (const member of all) await member.ready()
   const vms = Array.from({ length: VMS }, (_, i) => ({ id: vmName(i), status: 'running' }))
   await a.ask('POST', '/v1/vms', { vms })
   await a.ask('POST', '/v1/credits/gpu', { type: 'add', amount: CREDITS })
@@ -169,6 +170,7 @@ test.each(seeds)(
     b.forget()
     for (let i = 0; i < 5; i += 1) await book.write(all[0] as Member, random)
     await b.start()
+    await b.ready()
     await book.write(b, random)
     members.reset()
     const newMs = await equal(all)

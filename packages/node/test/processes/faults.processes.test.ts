@@ -83,7 +83,7 @@ async function write(member: Member, numbers: readonly number[], { attempted, ac
         acknowledged.add(elem)
         break
       } catch (error) {
-        expect((error as { readonly code?: string }).code).toBe('NODE_NOT_RUNNING')
+        expect(['NODE_NOT_RUNNING', 'NOT_SYNCED']).toContain((error as { readonly code?: string }).code)
         await pace(100)
       }
     }
