@@ -35,13 +35,10 @@ export function isIdle({ staged, writing, loading, onceLoaded, pins }: DocumentR
   return staged.length === 0 && writing === undefined && !loading && onceLoaded.length === 0 && pins === 0
 }
 
-/** Whether an incarnation would be invisible here, because the tombstone of an earlier one may have been removed. */
+/** Whether a new incarnation would be invisible here, or hide a live one, because tombstones may have been removed. */
 export function isOrphan(site: Site, key: IncarnationKey): boolean {
   if (site.parts.documents.index.epoch === 0 || hasContent(site, key)) return false
-  const first = firstOf(site, key.document)
-  const last = incarnationsFrom(site, first).at(-1)
-  const next = last === undefined ? first : site.options.successor(last)
-  return key.incarnation !== next?.incarnation && site.options.successor(key) !== undefined
+  return key.incarnation !== currentOf(site, key.document).key.incarnation && site.options.successor(key) !== undefined
 }
 
 /** Returns `from` and its successors, up to the first that this node lacks. */
