@@ -159,7 +159,8 @@ test('an invalid record keeps the others from being written', async () => {
     expect(await fresh.take(JSON.stringify(records), 'import')).toMatchObject({ code: 2 })
     await fresh.send('POST inventory', { records }, 400)
   }
-  expect(await fresh.records()).toHaveLength(1)
+  await fresh.send('PUT vms/only', { status: 'running' })
+  expect(await fresh.records()).toHaveLength(2)
 })
 
 test('an export names the credits that it leaves out', async () => {

@@ -2,7 +2,7 @@
 import type { OpenAPIHono, RouteConfig } from '@hono/zod-openapi'
 import * as z from 'zod'
 import type { HttpEnv, KeyCheck, Load } from './context.ts'
-import { HttpError } from './errors.ts'
+import { HttpError, Refusal } from './errors.ts'
 import type { RoutedApp } from './guarded-app.ts'
 import { accessOf } from './key-access.ts'
 import { health, nodeHealth, problem } from './schemas.ts'
@@ -18,7 +18,7 @@ export interface ApiInfo {
 }
 
 /**
- * Adds `/healthz` and `/readyz`. `/readyz` fails if `storeFailure` returns an error.
+ * Adds `/healthz` and `/readyz`. `/readyz` fails if `storeFailure` returns an error (a `Refusal` is sent as is).
  * @param gap on a node, returns its sync state unless that is `synced`, or throws a `Refusal`.
  */
 export function addHealthRoutes(
@@ -42,6 +42,7 @@ export function addHealthRoutes(
   app.get('/readyz', async (c) => {
     if (load.draining) throw new HttpError('SHUTTING_DOWN', 'the server is stopping and accepts no new requests')
     const cause = await storeFailure()
+    if (cause instanceof Refusal) throw cause
     if (cause !== undefined) throw new HttpError('STORE_UNAVAILABLE', explained(cause), { cause })
     return c.json({ status: 'ready', sync: gap?.() })
   })

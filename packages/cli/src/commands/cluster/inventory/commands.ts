@@ -32,7 +32,8 @@ export async function exportInventory(target: HostTarget, { stdout, stderr }: En
 async function requireContent(api: HostApi): Promise<void> {
   if ((await api.get<RosterStatus>('/v1/roster')).state !== 'standalone') return
   const { vms, resources, counters } = (await api.get<ClusterStats>('/v1/stats')).cluster
-  if (vms + resources + counters > 0) return
+  const { credits } = await api.get<{ credits: Credits[] }>('/v1/credits')
+  if (vms + resources + counters + credits.length > 0) return
   throw new UsageError(
     'the node has no peers and no data to export',
     'If it belongs to a cluster, start it with --join.',
