@@ -12,7 +12,7 @@ it('shows rules, a waiting handover and shards with too few copies', async () =>
   await tokyo.set('eu/a', [{ path: ['n'], of: 'lww', set: 1 }], { replicated: true })
   await tokyo.run('place', 'shop/*', '--nodes', 'paris,tokyo', '--lazy')
   await paris.kill()
-  await tokyo.run('place', 'eu/*', '--copies', '2', '--region', 'eu')
+  await tokyo.run('place', 'eu/*', '--region', 'eu')
   await page.getByText('Waiting for paris.').waitFor()
   await page.getByRole('row', { name: /^eu\/\*.*256 with too few copies/ }).waitFor()
   await accessible(page)
