@@ -84,8 +84,9 @@ it('a minified page keeps the code for its seed, its migration, its list and its
 it('a page refuses a schema from another copy of the package, and Node accepts it', async () => {
   const page = `${CLIENT}
     import { defineSchema, text } from 'second'
-    const doc = await open(defineSchema({ notes: text() }))
-    end(thrown(() => doc.change(({ notes }) => notes.insert(0, 'x'))) ?? doc.toJSON())`
+    const doc = await open(defineSchema({ notes: text() })).catch(({ code, message }) => end({ code, message }))
+    doc.change(({ notes }) => notes.insert(0, 'x'))
+    end(doc.toJSON())`
   const copy = async (project: string): Promise<undefined> => {
     const second = join(project, 'node_modules/second')
     mkdirSync(second)
