@@ -85,3 +85,15 @@ it('reads a stored entry of version 1', async () => {
   const node = await testNetwork().start({ node: 'a', store })
   expect(rosterOf(node).status()).toMatchObject({ state: 'synced', nodes: [{ storesReplaced: 2, lostShards: 7 }] })
 })
+
+it.each([
+  ['0.4.0', undefined, 'catching-up'],
+  ['this version', 'true', 'never-synced'],
+])('reads the roster of a node that had only joined under %s', async (_, refusing, state) => {
+  const store = storeWith(({ identity }) => ({ identity: { ...identity, storeId: 's' } }))
+  const entries = { a: '0161 0172 00 0173 00 05 02 00 00', b: '0162 0172 00 0174 00 05 03 00 00' }
+  for (const [name, hex] of Object.entries(entries))
+    await store.setValue(PREFIX + name, Buffer.from(hex.replaceAll(' ', ''), 'hex').toString('base64'))
+  await store.setValue('own/node/refusing', refusing)
+  expect(rosterOf(await testNetwork().start({ node: 'a', store })).state).toBe(state)
+})

@@ -3,15 +3,19 @@ import { createHash } from 'node:crypto'
 import { CoreError } from '@joinery/core'
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { decodeRosterEntry, encodeRosterEntry, type RosterEntry } from '@joinery/sync/replication'
+import { hasOnlyJoined, upgradeRoster } from '../migrations/unsynced-roster.ts'
 
 /** Ends with the version of the format. */
 const PREFIX = `${ownValuePrefix}node/roster/1/`
 
-type Values = Pick<Store, 'values' | 'setValue'>
+/** Tells a node that refuses requests until it has synced from one that 0.4.0 has left in that state. */
+const REFUSING = `${ownValuePrefix}node/refusing`
+
+type Values = Pick<Store, 'identity' | 'value' | 'values' | 'setValue'>
 
 export class StoredRoster {
   /** The entries that were stored at the start. */
-  readonly loaded: RosterEntry[] = []
+  loaded: RosterEntry[] = []
   readonly #store: Values
   readonly #values = new Map<string, string>()
 
@@ -31,6 +35,8 @@ export class StoredRoster {
         onDamaged(error)
       }
     }
+    if ((await store.value(REFUSING)) === undefined)
+      roster.loaded = upgradeRoster(roster.loaded, store.identity.storeId)
     return roster
   }
 
@@ -39,6 +45,7 @@ export class StoredRoster {
     const wanted = new Map(
       entries.map((entry) => [nameOf(entry), Buffer.from(encodeRosterEntry(entry)).toString('base64')]),
     )
+    if (hasOnlyJoined(entries, this.#store.identity.storeId)) await this.#store.setValue(REFUSING, 'true')
     // Remove first: the entries of a copied store would become valid with this node's new one.
     for (const name of this.#values.keys()) {
       if (wanted.has(name)) continue
