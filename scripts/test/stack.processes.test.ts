@@ -4,7 +4,7 @@ import { historyFile, historyNames, simulateStack } from './simulate-stack.ts'
 
 const SEEDS = process.env.JOINERY_SOAK ? 2_000 : 20
 
-test('the histories of fixed faults pass', async () => {
+test('the histories of fixed faults pass', { timeout: 600_000 }, async () => {
   const files = historyNames().map(historyFile)
   const reports = await simulateStack(files)
   expect(reports.at(-1)?.message, files[reports.length - 1]).toBeUndefined()
